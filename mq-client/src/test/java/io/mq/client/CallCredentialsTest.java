@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallCredentials;
+import io.grpc.Context;
 import io.grpc.ChannelCredentials;
 import io.grpc.ChoiceChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
@@ -141,6 +142,17 @@ class CallCredentialsTest {
         }
         assertThat(calls)
                 .containsExactly("WatchLeader token-1", "PublishStream token-2", "Consume token-3", "Seek token-4");
+    }
+
+    @Test
+    void credentialsSeeTheCallersContextWhileTheClientIsStillConnecting() throws Exception {
+        Context.Key<String> token = Context.keyWithDefault("token", "none");
+        try (MqClient client = client(credentials(token::get))) {
+            var call = Context.ROOT.withValue(token, "wrong").call(() -> client.admin().deleteTopic(TOPIC));
+
+            assertThat(call).failsWithin(Duration.ofSeconds(30));
+        }
+        assertThat(calls).containsExactly("DeleteTopic wrong");
     }
 
     @Test

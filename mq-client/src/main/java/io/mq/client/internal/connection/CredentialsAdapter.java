@@ -92,7 +92,8 @@ public final class CredentialsAdapter {
         return new CallCredentials() {
             @Override
             public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
-                credentials.applyRequestMetadata(new Request(request), executor, new Applier(call));
+                ContextAdapter.runAsCaller(
+                        () -> credentials.applyRequestMetadata(new Request(request), executor, new Applier(call)));
             }
         };
     }

@@ -22,7 +22,15 @@ public final class Unary {
         }
         CompletableFuture<A> response = new CompletableFuture<>();
         connection.resetConnectBackoff();
-        ClientCall<Q, A> call = connection.channel().newCall(method, connection.unaryOptions());
+        ContextAdapter.startCall(
+                connection.unaryOptions(),
+                response,
+                options -> start(connection.channel().newCall(method, options), request, response));
+        ClientLoop.clearThreadLocals();
+        return connection.callbacks().expose(response);
+    }
+
+    private static <Q, A> void start(ClientCall<Q, A> call, Q request, CompletableFuture<A> response) {
         ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
             private A value;
 
@@ -41,7 +49,5 @@ public final class Unary {
                 response.complete(value);
             }
         });
-        ClientLoop.clearThreadLocals();
-        return connection.callbacks().expose(response);
     }
 }
