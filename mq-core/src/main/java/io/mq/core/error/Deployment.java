@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
-/** Separates what ends with this application from what belongs to its server, which may deploy mq many times. */
+/** Helps a server to unload mq's classes after an undeployment, without stopping anything that the server shares. */
 public final class Deployment {
 
     /** How long a start waits for the common pool, which other applications may be occupying. */
@@ -48,6 +48,7 @@ public final class Deployment {
         Runnable submit = () -> {
             var unusedToo = trigger.completeAsync(() -> null, ForkJoinPool.commonPool());
         };
+        // The pool may start a worker, which must not inherit the deploying thread's thread-local values.
         new Thread(null, submit, "mq-deployment", 0, false).start();
         try {
             started.await(COMMON_POOL_WAIT_SECONDS, TimeUnit.SECONDS);

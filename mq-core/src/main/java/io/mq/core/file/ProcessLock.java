@@ -14,9 +14,11 @@ import java.util.Optional;
  * An exclusive file lock that works both between processes and within this JVM.
  *
  * <p>POSIX releases a process's lock as soon as the process closes any descriptor of the file. So this JVM must never
- * open a locked file a second time, not even to test the lock. A guard prevents that: a shared lock on the file's
- * directory, at a position that stands for the file. Other processes are not affected by the guard, but the JDK refuses
- * overlapping locks within a JVM. Unlike a static field, this also excludes other deployments in the same server.
+ * open a locked file a second time, not even to test the lock.
+ *
+ * <p>Before it opens the file, this class therefore takes a guard: a shared lock on one byte of the parent directory,
+ * chosen by the hash of the file name. A shared lock does not exclude other processes, but the JDK refuses overlapping
+ * locks within a JVM. Unlike a static field, the guard also excludes other deployments in the same server.
  */
 final class ProcessLock implements Closeable {
 

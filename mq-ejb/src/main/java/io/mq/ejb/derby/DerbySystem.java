@@ -76,7 +76,10 @@ final class DerbySystem {
     private static Properties modules(Properties settings) {
         @SuppressWarnings("serial")
         Properties modules = new Properties() {
-            /** Derby's only call to its caller after it has created its monitor and before it opens its log. */
+            /**
+             * Serves as a boot hook. Derby calls this after creating its monitor, which answers property lookups, and
+             * before reading the log settings.
+             */
             @Override
             public Enumeration<?> propertyNames() {
                 if (!Proxy.isProxyClass(Monitor.getMonitor().getClass())) {

@@ -38,7 +38,7 @@ final class ThreadLocals {
         for (Reference<?> entry : entries) {
             Object held = entry == null ? null : value.get(entry);
             if (held != null && held.getClass().getClassLoader() == loader) {
-                // Leave the table to its thread, which expects that the GC may clear an entry at any time.
+                // Only the owning thread may change the table. Clearing an entry is safe, because the GC does so too.
                 entry.clear();
                 value.set(entry, null);
             }

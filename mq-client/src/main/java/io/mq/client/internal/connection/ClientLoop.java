@@ -37,7 +37,7 @@ public final class ClientLoop implements Executor {
         IoHandlerFactory io = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         // A group of loops would report its termination on a global thread, which outlives the client.
         EventLoop loop = new SingleThreadIoEventLoop(null, new DefaultThreadFactory("mq-client", true), io);
-        // Start the thread now, so that it inherits the class loader and container context of the client's creator.
+        // Start the thread now, so that it inherits the context class loader of the client's creator.
         loop.execute(() -> {});
         return new ClientLoop(loop);
     }

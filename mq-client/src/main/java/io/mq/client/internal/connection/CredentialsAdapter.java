@@ -24,8 +24,8 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
 /**
- * Converts credentials of the application's gRPC, whose types have qualified names here, to those of the relocated
- * gRPC.
+ * Converts the application's gRPC credentials for the relocated gRPC. In this file, {@code io.grpc.X} is the
+ * application's type, and a plain {@code X} is the relocated one.
  */
 public final class CredentialsAdapter {
 

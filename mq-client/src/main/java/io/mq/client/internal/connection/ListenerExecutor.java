@@ -72,7 +72,7 @@ final class ListenerExecutor implements Executor {
         task.run();
     }
 
-    /** Returns whether the executor accepted the task. The caller's slot is released in either case. */
+    /** Returns whether the executor accepted the task. Releases the slot when the task ends or is rejected. */
     private boolean trySubmit(Runnable task) {
         AtomicBoolean isClaimed = new AtomicBoolean();
         try {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets the relocated gRPC use a name resolver that was written for the application's gRPC, whose types have qualified
- * names here. It passes on addresses, their authorities and the service config.
+ * Lets the relocated gRPC use a name resolver that was written for the application's gRPC. It passes on addresses,
+ * their authorities and the service config. In this file, {@code io.grpc.X} is the application's type, and a plain
+ * {@code X} is the relocated one.
  */
 public final class ResolverAdapter extends NameResolver {
 

@@ -42,7 +42,7 @@ final class Conventions {
     }
 
     /**
-     * Prepares the span of a listener call, as a child of the message's creation context. The thread's current context
+     * Prepares the span of a listener call, as a child of the span in the message's headers. The thread's current context
      * is ignored, because an executor may have copied it from whichever operation happened to wake the listener.
      */
     static SpanBuilder process(Tracer tracer, String topic, SpanContext creation) {

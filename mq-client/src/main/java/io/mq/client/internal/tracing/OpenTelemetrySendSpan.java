@@ -8,7 +8,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 
-/** A send span, which is the message's creation context unless the application has put its own into the message. */
+/** A send span. Its context goes into the message's headers, unless the application has set {@code traceparent}. */
 final class OpenTelemetrySendSpan implements SendSpan {
 
     private final Context sender = Context.current();
