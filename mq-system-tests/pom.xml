@@ -15,6 +15,8 @@
   <properties>
     <mq.server.jar>${project.basedir}/../mq-server/target/mq-server.jar</mq.server.jar>
     <mq.ear>${project.basedir}/../mq-ear/target/mq.ear</mq.ear>
+    <stock.directory>${project.build.directory}/stock-servers</stock.directory>
+    <stock.skip>false</stock.skip>
   </properties>
 
   <dependencyManagement>
@@ -286,6 +288,38 @@
               <useBaseVersion>false</useBaseVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>stock-servers</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${stock.skip}</skip>
+              <outputDirectory>${stock.directory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>fish.payara.distributions</groupId>
+                  <artifactId>payara</artifactId>
+                  <version>${payara.version}</version>
+                  <type>zip</type>
+                  <destFileName>payara.zip</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>fish.payara.extras</groupId>
+                  <artifactId>payara-micro</artifactId>
+                  <version>${payara.version}</version>
+                  <destFileName>payara-micro-6.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>fish.payara.extras</groupId>
+                  <artifactId>payara-micro</artifactId>
+                  <version>7.2026.11</version>
+                  <destFileName>payara-micro-7.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -312,6 +346,8 @@
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
             <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>
             <mq.system.ear>${mq.ear}</mq.system.ear>
+            <mq.system.war>${project.basedir}/../mq-war/target/mq.war</mq.system.war>
+            <mq.system.stock-servers>${stock.directory}</mq.system.stock-servers>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -325,4 +361,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The fast test tier starts no stock server, so it need not download one. -->
+    <profile>
+      <id>fast</id>
+      <properties>
+        <stock.skip>true</stock.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,9 @@
 package io.mq.system.arquillian;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import io.mq.system.stock.StockServer;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -18,7 +22,7 @@ import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.descriptor.api.Descriptor;
 
-/** An Arquillian container that runs each deployed archive in a separate {@code mq-server.jar} process. */
+/** An Arquillian container that runs each deployed archive in a separate {@code mq-server.jar} process, unless a test has routed it to a stock server. One class does both, because Arquillian allows only one container adapter on the class path. */
 public final class MqServerContainer implements DeployableContainer<MqServerContainer.Configuration> {
 
     private static final String TEST_RUNNER = "ArquillianServletRunnerEE9";
@@ -27,6 +31,9 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     private static volatile ServerProcess current;
 
     private static volatile ServerOptions options;
+
+    /** The stock servers, by the name of their archive without its extension. */
+    private static final Map<String, StockServer> STOCK_SERVERS = new ConcurrentHashMap<>();
 
     private Path directory;
 
@@ -40,6 +47,15 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     /** Returns the server in which the current test's archive is deployed. */
     public static ServerProcess server() {
         return current;
+    }
+
+    /** Sends deployments of {@code NAME.ear} or {@code NAME.war} to a running stock server. */
+    public static void route(String name, StockServer server) {
+        STOCK_SERVERS.put(name, server);
+    }
+
+    private static Optional<StockServer> findStockServer(Archive<?> archive) {
+        return Optional.ofNullable(STOCK_SERVERS.get(archive.getName().replaceFirst("\\.[ew]ar$", "")));
     }
 
     /** Kills the server with SIGKILL, and restarts it with the same archive and data. Its ports change. */
@@ -75,6 +91,19 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
 
     @Override
     public ProtocolMetaData deploy(Archive<?> archive) throws DeploymentException {
+        Optional<StockServer> stock = findStockServer(archive);
+        if (stock.isEmpty()) {
+            return launch(archive);
+        }
+        try {
+            stock.get().deploy(archive);
+            return new ProtocolMetaData();
+        } catch (IOException e) {
+            throw new DeploymentException(e.getMessage(), e);
+        }
+    }
+
+    private ProtocolMetaData launch(Archive<?> archive) throws DeploymentException {
         Path ear = directory.resolve(archive.getName());
         archive.as(ZipExporter.class).exportTo(ear.toFile(), true);
         options = ServerOptions.in(directory)
@@ -92,8 +121,17 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
     }
 
     @Override
-    public void undeploy(Archive<?> archive) {
-        current.close();
+    public void undeploy(Archive<?> archive) throws DeploymentException {
+        Optional<StockServer> stock = findStockServer(archive);
+        if (stock.isEmpty()) {
+            current.close();
+            return;
+        }
+        try {
+            stock.get().undeploy();
+        } catch (IOException e) {
+            throw new DeploymentException(e.getMessage(), e);
+        }
     }
 
     @Override

@@ -36,10 +36,7 @@ import java.util.List;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
 import org.jboss.arquillian.junit5.ArquillianExtension;
-import org.jboss.shrinkwrap.api.ShrinkWrap;
-import org.jboss.shrinkwrap.api.asset.EmptyAsset;
 import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
-import org.jboss.shrinkwrap.api.spec.JavaArchive;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,10 +54,7 @@ class SmokeIT {
 
     @Deployment
     static EnterpriseArchive deployment() {
-        return TestEar.with()
-                .addAsLibrary(ShrinkWrap.create(JavaArchive.class, "users.jar")
-                        .addClass(CompanyUsers.class)
-                        .addAsManifestResource(EmptyAsset.INSTANCE, "beans.xml"));
+        return TestEar.with().addAsLibrary(TestEar.companyUsers());
     }
 
     @BeforeEach

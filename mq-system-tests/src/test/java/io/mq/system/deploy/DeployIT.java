@@ -1,6 +1,6 @@
 package io.mq.system.deploy;
 
-import io.mq.system.arquillian.CompanyUsers;
+import io.mq.system.arquillian.TestEar;
 import io.mq.testkit.process.ServerOptions;
 import java.io.File;
 import java.io.IOException;
@@ -16,13 +16,12 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
-import org.jboss.shrinkwrap.api.asset.EmptyAsset;
-import org.jboss.shrinkwrap.api.spec.JavaArchive;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static io.mq.system.deploy.LaunchedNode.export;
 
@@ -62,14 +61,11 @@ class DeployIT {
                 .addAsWebResource(
                         new StringAsset("<%@ page contentType='text/plain;charset=UTF-8' %>${pageContext.request.pathInfo}"),
                         "path.jsp");
-        JavaArchive users = ShrinkWrap.create(JavaArchive.class, "users.jar")
-                .addClass(CompanyUsers.class)
-                .addAsManifestResource(EmptyAsset.INSTANCE, "beans.xml");
         node = LaunchedNode.launch(
                 ServerOptions.in(directory).with("mq.access.sign-in", "required"),
                 "--deploy=" + export(shop, directory),
                 "--deploy=" + export(pages, directory),
-                "--library=" + export(users, directory));
+                "--library=" + export(TestEar.companyUsers(), directory));
         assertThat(node.awaitOutcome()).contains(" is ready after ");
     }
 
@@ -103,6 +99,11 @@ class DeployIT {
     void uploadsAreNotSubjectToMqsLimitsOrSignIn() throws Exception {
         assertThat(send(to("/shop/rest/size").POST(BodyPublishers.ofByteArray(new byte[40_000_000]))).body())
                 .isEqualTo("40000000");
+    }
+
+    @Test
+    void ejbTimersFire() {
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.output().contains("The timer has fired"));
     }
 
     @Test

@@ -16,6 +16,8 @@ import java.util.Set;
 import com.google.gson.Gson;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import jakarta.ejb.Schedule;
+import jakarta.ejb.Timer;
 import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.validation.constraints.Size;
@@ -91,6 +93,12 @@ public class Shop extends Application {
         @PostConstruct
         void open() {
             callBroker("opens");
+        }
+
+        @Schedule(hour = "*", minute = "*", second = "*", persistent = false)
+        void tick(Timer timer) {
+            Logger.getLogger("com.example.shop").info("The timer has fired");
+            timer.cancel();
         }
 
         @PreDestroy

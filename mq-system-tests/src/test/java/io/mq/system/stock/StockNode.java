@@ -1,0 +1,90 @@
+package io.mq.system.stock;
+
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A stock server and the settings that make its mq a node of a secured cluster. */
+record StockNode(String name, StockServer server, int grpcPort, int clusterPort) {
+
+    static final String CONTEXT_ROOT = "/tools/queue";
+
+    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    static StockNode on(String name, StockServer server) {
+        return new StockNode(name, server, Ports.free(), Ports.freeInARow(2));
+    }
+
+    /** Runs {@code mq secure} with the given options, and launches the server without mq. */
+    Login launch(List<StockNode> cluster, String... secureOptions) throws IOException {
+        ServerOptions files = ServerOptions.in(server.directory);
+        Login administrator = SecuredDirectory.secure(files, secureOptions);
+        server.launch(Map.of(
+                "mq.node-id", name,
+                "mq.data-dir", files.dataDirectory().toString(),
+                "mq.addr", grpcAddress(),
+                "mq.context-root", CONTEXT_ROOT,
+                "mq.http-url", server.url() + CONTEXT_ROOT,
+                "mq.cluster.addr", clusterAddress(),
+                "mq.cluster.seeds", cluster.stream().map(StockNode::clusterAddress).collect(Collectors.joining(",")),
+                // The default would cause spurious elections on a loaded machine.
+                "mq.cluster.election-timeout", "2s"));
+        return administrator;
+    }
+
+    String grpcAddress() {
+        return "127.0.0.1:" + grpcPort;
+    }
+
+    private String clusterAddress() {
+        return "127.0.0.1:" + clusterPort;
+    }
+
+    List<Integer> ports() {
+        return List.of(grpcPort, clusterPort, clusterPort + 1);
+    }
+
+    /** @param path relative to mq's context root */
+    HttpResponse<String> get(Login login, String path) {
+        return send(login.request(URI.create(server.url() + CONTEXT_ROOT + path)));
+    }
+
+    HttpResponse<String> post(Login login, String path, String text) {
+        return send(login.request(URI.create(server.url() + CONTEXT_ROOT + path))
+                .header("Content-Type", "text/plain")
+                .POST(BodyPublishers.ofString(text)));
+    }
+
+    HttpResponse<String> getFromServer(String path) {
+        return send(HttpRequest.newBuilder(URI.create(server.url() + path)));
+    }
+
+    /** Returns one of {@link Neighbour}'s reports. */
+    List<String> report(String report) {
+        HttpResponse<String> response = getFromServer("/neighbour/" + report);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body().lines().toList();
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request) {
+        return HTTP.sendAsync(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString()).join();
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,128 @@
+package io.mq.system.stock;
+
+import io.mq.testkit.process.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.jboss.shrinkwrap.api.Archive;
+import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.exporter.ZipExporter;
+import org.jboss.shrinkwrap.api.spec.WebArchive;
+import org.awaitility.core.ConditionFactory;
+import org.jboss.shrinkwrap.api.exporter.ZipStoredExporter;
+
+/** An unmodified Payara in its own process. It listens only on loopback, and runs {@link Neighbour} from its start. */
+public abstract class StockServer implements AutoCloseable {
+
+    static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+    /** The directory into which Maven copies the servers. */
+    static final Path DISTRIBUTIONS = Path.of(System.getProperty("mq.system.stock-servers"));
+
+    static final List<String> JVM_OPTIONS = List.of(
+            "-Xms768m",
+            "-Xmx768m",
+            "-XX:+UseSerialGC",
+            "-XX:MetaspaceSize=256m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=240m",
+            // Most code in a deployment runs too rarely for compilation or verification to pay off.
+            "-XX:Tier3InvocationThreshold=800",
+            "-XX:Tier3MinInvocationThreshold=400",
+            "-XX:Tier3CompileThreshold=4000",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:SymbolTableSize=1048576",
+            // Caches hold class loaders through soft references, which would look like leaks.
+            "-XX:SoftRefLRUPolicyMSPerMB=0");
+
+    final Path directory;
+    final int httpPort = Ports.free();
+
+    private final Path jdk;
+
+    private Optional<Process> process = Optional.empty();
+
+    StockServer(Path directory, Path jdk) {
+        this.directory = directory;
+        this.jdk = jdk;
+    }
+
+    /** Installs the server, and returns the arguments of the {@code java} command that runs it in the foreground. */
+    abstract List<String> install(Path postBootCommands) throws IOException;
+
+    /** Starts to deploy mq without waiting, so that several servers can deploy at once. */
+    abstract void deploy(Path archive) throws IOException;
+
+    abstract void awaitDeployment() throws IOException;
+
+    public abstract void undeploy() throws IOException;
+
+    public void deploy(Archive<?> archive) throws IOException {
+        Path file = directory.resolve(archive.getName());
+        if (!Files.exists(file)) {
+            archive.as(ZipStoredExporter.class).exportTo(file.toFile());
+        }
+        deploy(file);
+    }
+
+    /**
+     * Launches the server without waiting for it.
+     *
+     * @param settings stored in the domain's configuration, where only MicroProfile Config can find them
+     */
+    void launch(Map<String, String> settings) throws IOException {
+        Files.createDirectories(log().getParent());
+        Files.deleteIfExists(log());
+        Path neighbour = Files.createDirectories(directory).resolve("neighbour.war");
+        ShrinkWrap.create(WebArchive.class).addClass(Neighbour.class).as(ZipExporter.class).exportTo(neighbour.toFile());
+        List<String> commands = new ArrayList<>();
+        settings.forEach((key, value) -> commands.add(
+                "set-config-property --source=domain --propertyName=%s --propertyValue=%s".formatted(key, value)));
+        commands.add("deploy " + neighbour);
+        process = Optional.of(java(install(Files.write(directory.resolve("post-boot.txt"), commands))));
+    }
+
+    /** Starts a JVM whose output is appended to the log. */
+    Process java(List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        builder.environment().put("JAVA_HOME", jdk.toString());
+        return builder.start();
+    }
+
+    /** Waits for a condition, but fails at once if the server exits. */
+    ConditionFactory await() {
+        return Awaitility.await("see " + log())
+                .atMost(TIMEOUT)
+                .failFast("the server has exited; see " + log(), () -> !process.orElseThrow().isAlive());
+    }
+
+    Path log() {
+        return Path.of("target", "stock-logs", directory.getFileName() + ".log").toAbsolutePath();
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + httpPort;
+    }
+
+    @Override
+    public void close() {
+        process.ifPresent(parent -> {
+            parent.descendants().forEach(ProcessHandle::destroyForcibly);
+            parent.destroyForcibly().onExit().join();
+        });
+    }
+}

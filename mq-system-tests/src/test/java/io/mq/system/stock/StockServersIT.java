@@ -1,0 +1,298 @@
+package io.mq.system.stock;
+
+import org.junit.jupiter.api.BeforeEach;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeCallerRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
+import io.mq.proto.PublishRequest;
+import io.mq.system.arquillian.MqServerContainer;
+import io.mq.system.arquillian.TestEar;
+import io.mq.testkit.process.Login;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jboss.arquillian.container.test.api.Deployment;
+import org.jboss.arquillian.container.test.api.RunAsClient;
+import org.jboss.arquillian.junit5.ArquillianExtension;
+import org.jboss.shrinkwrap.api.Archive;
+import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.StringAsset;
+import org.jboss.shrinkwrap.api.importer.ZipImporter;
+import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
+import org.jboss.shrinkwrap.api.spec.WebArchive;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.mq.system.stock.StockNode.CONTEXT_ROOT;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.jboss.arquillian.container.test.api.Deployer;
+import org.jboss.arquillian.test.api.ArquillianResource;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/**
+ * One contract for mq.ear on Payara Server 6, and mq.war on Payara Micro 6 and 7. The three servers form one cluster.
+ * Their logs are kept in {@code target/stock-logs}.
+ */
+@ExtendWith(ArquillianExtension.class)
+@RunAsClient
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StockServersIT {
+
+    /** How often mq is redeployed on each server. */
+    private static final int REDEPLOYMENTS = Integer.getInteger("mq.system.redeployments", 1);
+
+    private static final Optional<Path> JAVA_21 = Jdks.find(21, Integer.MAX_VALUE);
+
+    /** The shared state that mq must not change, as names of {@link Neighbour}'s reports. */
+    private static final List<String> SHARED_STATE = List.of("properties", "logging", "listeners");
+
+    private static final List<StockNode> NODES = new ArrayList<>();
+
+    /** Each server's reports from before the first deployment. */
+    private static final Map<StockNode, Map<String, List<String>>> BEFORE = new HashMap<>();
+
+    @TempDir
+    private static Path directory;
+
+    private static boolean isClusterMissing;
+    private static Login administrator;
+
+    @ArquillianResource
+    private Deployer deployer;
+
+    @Deployment(name = "server-6", managed = false, testable = false)
+    static EnterpriseArchive server6() {
+        return built(EnterpriseArchive.class, "server-6.ear", "mq.system.ear").addAsLibrary(TestEar.companyUsers());
+    }
+
+    @Deployment(name = "micro-6", managed = false, testable = false)
+    static WebArchive micro6() {
+        return war("micro-6.war");
+    }
+
+    @Deployment(name = "micro-7", managed = false, testable = false)
+    static WebArchive micro7() {
+        return war("micro-7.war");
+    }
+
+    private static WebArchive war(String name) {
+        String descriptor = "<payara-web-app><context-root>%s</context-root></payara-web-app>".formatted(CONTEXT_ROOT);
+        return built(WebArchive.class, name, "mq.system.war")
+                .addAsLibrary(TestEar.companyUsers())
+                .addAsWebInfResource(new StringAsset(descriptor), "payara-web.xml");
+    }
+
+    private static <T extends Archive<T>> T built(Class<T> type, String name, String property) {
+        return ShrinkWrap.create(ZipImporter.class, name).importFrom(new File(System.getProperty(property))).as(type);
+    }
+
+    @BeforeAll
+    static void startServers() throws IOException {
+        Path jdk = Jdks.find(17, 21).orElse(Jdks.CURRENT);
+        NODES.add(StockNode.on("server-6", new PayaraServer(directory.resolve("server-6"), jdk)));
+        NODES.add(StockNode.on("micro-6", new PayaraMicro(directory.resolve("micro-6"), jdk, 6)));
+        // Without Java 21, a second Micro 6 takes this place, because the cluster needs three nodes.
+        NODES.add(StockNode.on(
+                "micro-7", new PayaraMicro(directory.resolve("micro-7"), JAVA_21.orElse(jdk), JAVA_21.isPresent() ? 7 : 6)));
+        String authority = directory.resolve("authority").toString();
+        administrator = NODES.get(0).launch(NODES, "--new-authority", authority);
+        NODES.get(1).launch(NODES, "--authority", authority);
+        NODES.get(2).launch(NODES, "--authority", authority);
+        for (StockNode node : NODES) {
+            MqServerContainer.route(node.name(), node.server());
+            node.server().await().ignoreExceptions().untilAsserted(() -> node.report("threads"));
+            BEFORE.put(node, SHARED_STATE.stream().collect(Collectors.toMap(report -> report, node::report)));
+        }
+    }
+
+    /** Skips the other tests if the first one has failed, so that they do not each wait for a timeout. */
+    @BeforeEach
+    void requireCluster() {
+        assumeFalse(isClusterMissing, "the cluster has not started");
+    }
+
+    @AfterAll
+    static void stopServers() {
+        NODES.forEach(node -> node.server().close());
+    }
+
+    private static void assumeAvailable(StockNode node) {
+        assumeTrue(
+                JAVA_21.isPresent() || !node.name().equals("micro-7"),
+                "Payara Micro 7 needs Java 21 or newer; set JAVA_HOME_21 to such a JDK");
+    }
+
+    private static void awaitReady(StockNode node) throws IOException {
+        node.server().awaitDeployment();
+        node.server().await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            assertThat(node.getFromServer("/health/ready").statusCode()).isEqualTo(200);
+            assertThat(node.get(administrator, "/api/v1/topics").body()).contains("\"topics\"");
+        });
+    }
+
+    /** The other tests use this deployment. */
+    @Test
+    @Order(0)
+    void threeDifferentServersFormOneCluster() throws IOException {
+        isClusterMissing = true;
+        NODES.forEach(node -> deployer.deploy(node.name()));
+
+        for (StockNode node : NODES) {
+            awaitReady(node);
+        }
+        assertThat(NODES.get(0).get(administrator, "/api/v1/cluster").body()).contains("server-6", "micro-6", "micro-7");
+        isClusterMissing = false;
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void messagesPublishedOverGrpcAndRestAreReadableAtEveryNode(StockNode node) {
+        assumeAvailable(node);
+        String topic = "/api/v1/topics/" + node.name();
+        // Use a plain channel, because the Java client would connect to the leader instead of this node.
+        ManagedChannel channel = administrator.channel(node.grpcAddress()).build();
+        try {
+            MessageQueueServiceBlockingStub mq = MessageQueueServiceGrpc.newBlockingStub(channel);
+            mq.createTopic(CreateTopicRequest.newBuilder().setName(node.name()).setPartitions(1).build());
+            mq.publish(PublishRequest.newBuilder().setTopic(node.name()).setPayload(ByteString.copyFromUtf8("by-grpc")).build());
+        } finally {
+            channel.shutdownNow();
+        }
+
+        assertThat(node.post(administrator, topic + "/messages", "by-rest").body()).contains("\"offset\":1");
+
+        for (StockNode reader : NODES) {
+            assertThat(reader.get(administrator, topic + "/partitions/0/messages?encoding=utf8").body())
+                    .as(reader.name())
+                    .contains("by-grpc", "by-rest");
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void consoleAndOpenApiAreServedUnderTheContextRoot(StockNode node) {
+        assumeAvailable(node);
+        Stream<String> files = Pattern.compile("(?:href|src)=\"(console/[^\"]+)")
+                .matcher(node.get(Login.NONE, "/").body())
+                .results()
+                .map(link -> "/" + link.group(1));
+
+        assertThat(files).isNotEmpty().allMatch(file -> node.get(Login.NONE, file).statusCode() == 200);
+        assertThat(node.get(administrator, "/openapi").body().lines()).anyMatch(line -> line.endsWith("url: " + CONTEXT_ROOT));
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void healthAndMetricsDescribeTheBroker(StockNode node) {
+        assumeAvailable(node);
+        for (String check : List.of("live", "ready", "started")) {
+            assertThat(node.getFromServer("/health/" + check).body()).contains("mq-broker").doesNotContain("DOWN");
+        }
+        assertThat(node.get(administrator, "/metrics").body()).contains("mq_ready 1.0");
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void signInIsRequiredAndUsesTheAddedIdentityStore(StockNode node) throws IOException {
+        assumeAvailable(node);
+        Path password = Files.writeString(node.server().directory.resolve("carol"), "right");
+        Login carol = new Login(administrator.authorities(), Optional.of("carol"), Optional.of(password));
+        ManagedChannel channel = carol.channel(node.grpcAddress()).build();
+        try {
+            assertThat(AdminServiceGrpc.newBlockingStub(channel)
+                            .describeCaller(DescribeCallerRequest.getDefaultInstance())
+                            .getRolesList())
+                    .containsExactly("viewer");
+        } finally {
+            channel.shutdownNow();
+        }
+        assertThat(node.get(carol, "/api/v1/access/me").body()).contains("carol", "viewer");
+        assertThat(node.get(carol, "/api/v1/access/users").statusCode()).isEqualTo(403);
+        assertThat(node.get(Login.NONE, "/api/v1/topics").statusCode()).isEqualTo(401);
+        assertThat(node.get(Login.NONE, "/metrics").statusCode()).isEqualTo(401);
+        Files.writeString(password, "wrong");
+        assertThat(node.get(carol, "/api/v1/access/me").statusCode()).isEqualTo(401);
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    @Order(Order.DEFAULT + 1)
+    void listenersSystemPropertiesAndLogSettingsAreUnchanged(StockNode node) {
+        assumeAvailable(node);
+        List<String> changes = new ArrayList<>();
+        for (String report : SHARED_STATE) {
+            List<String> before = BEFORE.get(node).get(report);
+            List<String> now = node.report(report);
+            now.stream().filter(line -> !before.contains(line)).forEach(line -> changes.add("added " + line));
+            before.stream().filter(line -> !now.contains(line)).forEach(line -> changes.add("removed " + line));
+        }
+
+        // Payara Server's JMX connector sets this property, and may start after the first report.
+        changes.remove("added java.rmi.server.randomIDs=true");
+        assertThat(changes).isEmpty();
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    @Timeout(value = 2, unit = TimeUnit.HOURS) // The number of redeployments is open, and each wait has its own limit.
+    void redeploymentsUnderLoadLoseNothing() throws IOException, InterruptedException {
+        try (Traffic traffic = new Traffic(NODES, administrator)) {
+            for (int round = 0; round < REDEPLOYMENTS; round++) {
+                for (StockNode node : NODES) {
+                    deployer.undeploy(node.name());
+                    deployer.deploy(node.name());
+                    awaitReady(node);
+                }
+            }
+            traffic.assertNothingIsLost();
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    @Order(Order.DEFAULT + 3)
+    void undeploymentReleasesPortsThreadsAndClassLoaders(StockNode node) throws IOException {
+        assertThat(node.report("threads")).isNotEmpty();
+        assertThat(node.report("class-loaders")).isNotEmpty();
+
+        deployer.undeploy(node.name());
+
+        assumeAvailable(node);
+        for (int port : node.ports()) {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        }
+        node.server().await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            assertThat(node.report("threads")).isEmpty();
+            // Caches in the JDK and in Payara can retain one deployment, however many there were.
+            assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
+        });
+    }
+}
