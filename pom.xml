@@ -41,7 +41,7 @@
   <properties>
     <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
          Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.
-         .mvn/jvm.config does the same for Maven, which loads a new copy of Error Prone for each compilation. -->
+         .mvn/jvm.config does the same for Maven. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms256m</argLine>
     <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
@@ -339,6 +339,9 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
+            <!-- This compiler loads Error Prone once. As a javac plugin, it would be loaded for each compilation. -->
+            <compilerId>javac-with-errorprone</compilerId>
+            <proc>none</proc>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <!-- Error Prone runs in Maven's JVM and needs javac's internal packages, which .mvn/jvm.config opens. The
@@ -347,16 +350,29 @@
               <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:GuardedBy:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
+              <arg>-XepDisableWarningsInGeneratedCode</arg>
+              <arg>-XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+              <arg>-Xep:DefaultCharset:ERROR</arg>
+              <arg>-Xep:FutureReturnValueIgnored:ERROR</arg>
+              <arg>-Xep:GuardedBy:ERROR</arg>
+              <arg>-Xep:NarrowingCompoundAssignment:ERROR</arg>
+              <arg>-Xep:StringSplitter:OFF</arg>
+              <arg>-Xep:MissingSummary:OFF</arg>
+              <arg>-Xep:InvalidBlockTag:OFF</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.codehaus.plexus</groupId>
+              <artifactId>plexus-compiler-javac-errorprone</artifactId>
+              <version>2.15.0</version>
+            </dependency>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${errorprone.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -70,7 +70,7 @@
           <!-- All code in this module is generated, so compiler warnings and Error Prone are turned off. -->
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
+          <compilerId>javac</compilerId>
         </configuration>
       </plugin>
       <!-- Sets os.detected.classifier. The protobuf plugin chooses its own executables by platform. -->
