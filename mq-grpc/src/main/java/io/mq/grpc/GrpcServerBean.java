@@ -63,5 +63,17 @@ public class GrpcServerBean {
         if (server != null) {
             server.close();
         }
+        if (!StartupReport.hasLauncher()) {
+            prepareNettyFinalizer();
+        }
+    }
+
+    /** Netty frees its direct memory in a finalizer, which can load no class once the server has undeployed mq. */
+    private static void prepareNettyFinalizer() {
+        try {
+            Class.forName("io.netty.buffer.FreeChunkEvent");
+        } catch (ClassNotFoundException | LinkageError e) {
+            // Netty needs this class only if the JVM has Flight Recorder.
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.cli.node;
 
+import javax.net.ssl.SSLException;
 import io.grpc.Status.Code;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -56,9 +57,18 @@ public final class Grpc {
             }
             throw ExitException.failed(
                     e.reason().isEmpty()
-                            ? "the gRPC call to %s failed: %s; use --grpc to specify another address"
-                                    .formatted(address, errorMessage(e))
+                            ? "the gRPC call to %s failed: %s; %s"
+                                    .formatted(address, errorMessage(e), advice(e))
                             : errorMessage(e));
         }
+    }
+
+    private static String advice(MqException error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SSLException) {
+                return "check that gRPC uses TLS too, and that --ca includes the CA of its certificate";
+            }
+        }
+        return "check that the node is running, or use --grpc to specify another address";
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.ejb.monitoring;
 
+import jakarta.enterprise.context.ContextNotActiveException;
 import io.mq.core.access.SignIn;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
@@ -62,6 +63,9 @@ public class HealthChecks {
             return mayShowDetails()
                     ? answer(isUp, status)
                     : HealthCheckResponse.named(NAME).status(isUp.test(status.health())).build();
+        } catch (ContextNotActiveException e) {
+            // Payara keeps the checks of a failed deployment. They must not fail the health of the whole server.
+            return HealthCheckResponse.up("mq-undeployed");
         } catch (EJBException e) {
             return HealthCheckResponse.named(NAME)
                     .down()

@@ -74,7 +74,7 @@ public record Problem(
         String reason = known == null
                 ? "HTTP_" + status
                 : known.getReasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z]+", "_");
-        return of(status, reason, detail + "; /openapi describes the API", Map.of());
+        return of(status, reason, detail + "; /openapi, under mq's base URL, describes the API", Map.of());
     }
 
     private static Problem of(int status, String reason, String detail, Map<String, String> metadata) {

@@ -44,6 +44,9 @@ record GrizzlyChannel(Connection<?> connection, Closeable stream) implements Cli
 
     @Override
     public void terminate() {
-        connection.terminateSilently();
+        // If the client has cancelled an HTTP/2 stream, the connection's other streams can continue.
+        if (stream == connection || stream.isOpen()) {
+            connection.terminateSilently();
+        }
     }
 }

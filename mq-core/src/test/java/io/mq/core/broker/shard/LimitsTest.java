@@ -372,6 +372,8 @@ class LimitsTest {
         assertThat(Settings.all())
                 .extracting(Setting::key)
                 .filteredOn(key -> key.startsWith("mq.limits."))
+                // This setting limits no command. SharedHeapTest covers it.
+                .filteredOn(key -> !key.equals("mq.limits.heap-percent"))
                 .containsExactlyInAnyOrder(
                         "mq.limits.message-bytes-max",
                         "mq.limits.header-bytes-max",
