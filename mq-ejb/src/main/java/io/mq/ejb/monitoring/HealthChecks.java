@@ -69,7 +69,7 @@ public class HealthChecks {
         } catch (EJBException e) {
             return HealthCheckResponse.named(NAME)
                     .down()
-                    .withData("problems", "this node is starting")
+                    .withData("problems", "this node is starting or stopping")
                     .build();
         }
     }
