@@ -3,12 +3,12 @@ package io.mq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import io.mq.shaded.io.grpc.Server;
-import io.mq.shaded.io.grpc.netty.NettyServerBuilder;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Output;
 import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.StopRequest;
+import io.mq.shaded.io.grpc.Server;
+import io.mq.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -86,11 +86,7 @@ public final class AddressListResolverProvider extends NameResolverProvider {
                         path.substring(path.indexOf('/') + 1).split(","))
                 .map(ServerAddress::parse)
                 .toList();
-        return new AddressListResolver(
-                addresses,
-                order,
-                args.getOffloadExecutor(),
-                args.getSynchronizationContext());
+        return new AddressListResolver(addresses, order, args.getOffloadExecutor(), args.getSynchronizationContext());
     }
 
     /** Resolves the host names again each time gRPC asks for a refresh before connecting. */

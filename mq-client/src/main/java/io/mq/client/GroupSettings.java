@@ -151,6 +151,7 @@ public final class GroupSettings {
     @Override
     public String toString() {
         // A message's own toString() leaves a thread-local value, which would pin a WAR's class loader.
-        return "GroupSettings[" + TextFormat.printer().printToString(proto).strip().replaceAll("\n *", " ") + "]";
+        return "GroupSettings["
+                + TextFormat.printer().printToString(proto).strip().replaceAll("\n *", " ") + "]";
     }
 }

@@ -1,12 +1,9 @@
 package io.mq.client;
 
 import io.grpc.CallCredentials;
-import io.mq.shaded.io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.NameResolverRegistry;
-import io.mq.shaded.io.grpc.ManagedChannel;
-import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.mq.client.internal.connection.AddressOrder;
 import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.client.internal.connection.Callbacks;
@@ -21,6 +18,9 @@ import io.mq.client.internal.connection.ServerAddress;
 import io.mq.client.internal.connection.TlsFiles;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.tracing.Tracing;
+import io.mq.shaded.io.grpc.CallOptions;
+import io.mq.shaded.io.grpc.ManagedChannel;
+import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.mq.shaded.io.netty.channel.ChannelOption;
 import io.mq.shaded.io.netty.channel.WriteBufferWaterMark;
 import java.nio.file.Path;
@@ -99,7 +99,8 @@ public final class MqClient implements AutoCloseable {
         tracing = builder.tracing == null ? Tracing.global() : builder.tracing;
         // Read the TLS files first, so that an invalid file fails before any thread is started.
         Optional<TlsFiles> tls = builder.tlsFiles();
-        var security = CredentialsAdapter.forChannel(tls.map(TlsFiles::credentials).orElse(builder.channelCredentials));
+        var security =
+                CredentialsAdapter.forChannel(tls.map(TlsFiles::credentials).orElse(builder.channelCredentials));
         loop = ClientLoop.start();
         Callbacks callbacks = new Callbacks(builder.callbackExecutor, builder.executor, builder.threadFactory);
         Executor reloads = callbacks.pooled(1);
@@ -108,7 +109,8 @@ public final class MqClient implements AutoCloseable {
         // gRPC's default executor for lookups is global, and its threads outlive the client.
         Executor lookups = callbacks.pooled(LOOKUP_THREADS_MAX);
         Function<String, ManagedChannel> connector = target -> channel(
-                withResolver(NettyChannelBuilder.forTarget(target, security), target, order).offloadExecutor(lookups),
+                withResolver(NettyChannelBuilder.forTarget(target, security), target, order)
+                        .offloadExecutor(lookups),
                 builder);
         try {
             channel = connector.apply(builder.target);
@@ -144,7 +146,9 @@ public final class MqClient implements AutoCloseable {
     @SuppressWarnings("deprecation") // The replacement for nameResolverFactory is a global registry.
     private NettyChannelBuilder withResolver(NettyChannelBuilder netty, String target, AddressOrder order) {
         String scheme = target.substring(0, Math.max(0, target.indexOf(':'))).toLowerCase(Locale.ROOT);
-        if (scheme.isEmpty() || scheme.equals("dns") || HOST_AND_PORT.matcher(target).matches()) {
+        if (scheme.isEmpty()
+                || scheme.equals("dns")
+                || HOST_AND_PORT.matcher(target).matches()) {
             return netty;
         }
         var resolvers = scheme.equals(AddressListResolverProvider.SCHEME)

@@ -1,17 +1,17 @@
 package io.mq.client;
 
 import com.google.protobuf.ByteString;
-import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.QueuedMessages;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.RedriveRequest.Action;
+import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

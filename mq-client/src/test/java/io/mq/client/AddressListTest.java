@@ -211,7 +211,8 @@ class AddressListTest {
     void clientRegistersNoResolverWithGrpc() {
         MqClient.forAddress("localhost", 50051).build().close();
 
-        assertThat(NameResolverRegistry.getDefaultRegistry().getProviderForScheme("mq")).isNull();
+        assertThat(NameResolverRegistry.getDefaultRegistry().getProviderForScheme("mq"))
+                .isNull();
     }
 
     @Test
@@ -222,7 +223,8 @@ class AddressListTest {
         NameResolverProvider shop = new ShopResolverProvider();
         NameResolverRegistry.getDefaultRegistry().register(shop);
         try (FakeBroker found = FakeBroker.start(1);
-                MqClient client = MqClient.forTarget("shop:///" + found.address()).build()) {
+                MqClient client =
+                        MqClient.forTarget("shop:///" + found.address()).build()) {
             client.producer(FakeBroker.TOPIC).send(Message.of("a")).join();
 
             assertThat(found.stored(0)).containsExactly("a");

@@ -26,7 +26,8 @@ class ArchitectureTest {
     static final ArchRule doesNotDependOnTheServer = noClasses()
             .should()
             .dependOnClassesThat(resideInAPackage("io.mq..")
-                    .and(resideOutsideOfPackages("io.mq.client..", "io.mq.batch..", "io.mq.proto..", "io.mq.shaded..")));
+                    .and(resideOutsideOfPackages(
+                            "io.mq.client..", "io.mq.batch..", "io.mq.proto..", "io.mq.shaded..")));
 
     @ArchTest
     static final ArchRule publicApiExposesNoInternalTypes = noMembers()
@@ -37,7 +38,8 @@ class ArchitectureTest {
             .should(have(DescribedPredicate.<JavaMember>describe(
                     "an internal type in their signature",
                     member -> member.getAllInvolvedRawTypes().stream()
-                            .anyMatch(resideInAPackage("io.mq.client.internal..").or(resideInAPackage("io.mq.shaded.."))))));
+                            .anyMatch(resideInAPackage("io.mq.client.internal..")
+                                    .or(resideInAPackage("io.mq.shaded.."))))));
 
     @ArchTest
     static final ArchRule packagesDependOnlyOnLowerLayers = layeredArchitecture()

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallCredentials;
-import io.grpc.Context;
 import io.grpc.ChannelCredentials;
 import io.grpc.ChoiceChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
+import io.grpc.Context;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -148,7 +148,9 @@ class CallCredentialsTest {
     void credentialsSeeTheCallersContextWhileTheClientIsStillConnecting() throws Exception {
         Context.Key<String> token = Context.keyWithDefault("token", "none");
         try (MqClient client = client(credentials(token::get))) {
-            var call = Context.ROOT.withValue(token, "wrong").call(() -> client.admin().deleteTopic(TOPIC));
+            var call = Context.ROOT
+                    .withValue(token, "wrong")
+                    .call(() -> client.admin().deleteTopic(TOPIC));
 
             assertThat(call).failsWithin(Duration.ofSeconds(30));
         }

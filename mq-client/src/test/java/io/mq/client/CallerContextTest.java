@@ -49,6 +49,7 @@ class CallerContextTest {
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .havingCause()
-                .isInstanceOfSatisfying(MqException.class, e -> assertThat(e.code()).isEqualTo(code));
+                .isInstanceOfSatisfying(
+                        MqException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 }

@@ -38,10 +38,12 @@ class ClassLoaderTest extends WithRealBroker {
 
             WeakReference<ClassLoader> loader = deployAndUndeploy(container);
 
-            await().pollInterval(Duration.ofMillis(500)).atMost(Duration.ofSeconds(30)).until(() -> {
-                System.gc();
-                return loader.refersTo(null);
-            });
+            await().pollInterval(Duration.ofMillis(500))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> {
+                        System.gc();
+                        return loader.refersTo(null);
+                    });
         } finally {
             container.shutdownNow();
         }

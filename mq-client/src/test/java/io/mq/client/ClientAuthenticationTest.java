@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status.Code;
+import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.shaded.io.grpc.Attributes;
 import io.mq.shaded.io.grpc.CallCredentials.MetadataApplier;
 import io.mq.shaded.io.grpc.CallCredentials.RequestInfo;
@@ -14,8 +16,6 @@ import io.mq.shaded.io.grpc.Metadata;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.SecurityLevel;
 import io.mq.shaded.io.grpc.Status;
-import io.grpc.Status.Code;
-import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

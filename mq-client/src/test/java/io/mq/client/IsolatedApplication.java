@@ -18,8 +18,13 @@ public final class IsolatedApplication {
         try (MqClient client =
                 MqClient.forAddress("127.0.0.1", port).executor(container).build()) {
             for (Compression codec : Compression.values()) {
-                client.producer(ProducerConfig.builder("mails").compression(codec).build())
-                        .send(Message.of("a").withHeader("padding", GroupSettings.QUEUE.toString().repeat(100)))
+                client.producer(ProducerConfig.builder("mails")
+                                .compression(codec)
+                                .build())
+                        .send(Message.of("a")
+                                .withHeader(
+                                        "padding",
+                                        GroupSettings.QUEUE.toString().repeat(100)))
                         .join();
             }
             CompletableFuture<String> consumed = new CompletableFuture<>();

@@ -76,7 +76,8 @@ class TracingTest extends WithRealBroker {
         assertThat(inCallback.join().getSpanContext().getSpanId()).isEqualTo(PARENT);
         sender.schedule(Message.of("b"), Duration.ofMillis(50)).join();
 
-        Consumer consumer = traced.consumer(ConsumerConfig.group("readers", TOPIC).build());
+        Consumer consumer =
+                traced.consumer(ConsumerConfig.group("readers", TOPIC).build());
         List<ConsumedMessage> messages = poll(consumer, 2);
         assertThat(consumer.poll(Duration.ZERO)).isEmpty();
         consumer.commitSync(Map.of(new TopicPartition(TOPIC, 0), 2L));
@@ -143,7 +144,9 @@ class TracingTest extends WithRealBroker {
         assertThat(values("process mails", "error.type")).containsExactly("NACK", "NACK", "");
         assertThat(values("process mails", "messaging.mq.message.delivery_attempt"))
                 .containsExactly("1", "2", "1");
-        assertThat(values("nack mails", "messaging.mq.message.state")).hasSize(2).endsWith("DEAD");
+        assertThat(values("nack mails", "messaging.mq.message.state"))
+                .hasSize(2)
+                .endsWith("DEAD");
         assertThat(span("ack mails").getParentSpanId())
                 .isEqualTo(spans("process mails").get(2).getSpanId());
     }
@@ -163,7 +166,9 @@ class TracingTest extends WithRealBroker {
                 .isEqualTo(values);
         eventually(() -> assertThat(settled).hasSize(4).containsOnly("a DONE"));
         assertThat(spans("send mails")).extracting(SpanData::getKind).containsOnly(SpanKind.CLIENT);
-        assertThat(spans("send mails")).extracting(span -> span.getLinks().size()).containsExactly(1, 0, 0, 0);
+        assertThat(spans("send mails"))
+                .extracting(span -> span.getLinks().size())
+                .containsExactly(1, 0, 0, 0);
         assertThat(spans("process mails")).extracting(SpanData::getTraceId).containsOnlyOnce(TRACE);
     }
 
@@ -191,7 +196,8 @@ class TracingTest extends WithRealBroker {
         Message mostHeaders = Stream.iterate(0, i -> i < 1000, i -> i + 1)
                 .reduce(Message.of("a"), (message, i) -> message.withHeader("h" + i, ""), (a, b) -> b);
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (MqClient narrow = builder().openTelemetry(sdk).callbackExecutor(thread).build()) {
+        try (MqClient narrow =
+                builder().openTelemetry(sdk).callbackExecutor(thread).build()) {
             Producer blocking = narrow.producer(TOPIC);
             blocking.send(Message.of("first"), (published, failure) -> {
                 blocking.schedule(mostHeaders, HOUR).join();

@@ -33,8 +33,9 @@ class WithoutOpenTelemetryTest extends WithRealBroker {
     @Test
     void frameworksCanReflectOnAllPublicClasses() throws Exception {
         List<String> signatures = new ArrayList<>();
-        for (JavaClass found :
-                new ClassFileImporter().withImportOption(new DoNotIncludeTests()).importPackages("io.mq.client")) {
+        for (JavaClass found : new ClassFileImporter()
+                .withImportOption(new DoNotIncludeTests())
+                .importPackages("io.mq.client")) {
             if (found.getModifiers().contains(JavaModifier.PUBLIC)) {
                 Class<?> type = Class.forName(found.getName(), true, loader);
                 Stream.of(type.getDeclaredMethods()).forEach(each -> signatures.add(each.toGenericString()));
@@ -64,7 +65,8 @@ class WithoutOpenTelemetryTest extends WithRealBroker {
                 client.consumer(ConsumerConfig.group("listeners", TOPIC).build())
                         .listen(message -> heard.complete(message.headers()));
                 client.worker(WorkerConfig.group(GROUP, TOPIC).build(), message -> leased.complete(message.headers()));
-                Consumer consumer = client.consumer(ConsumerConfig.group("pollers", TOPIC).build());
+                Consumer consumer =
+                        client.consumer(ConsumerConfig.group("pollers", TOPIC).build());
                 Object polled = consumer.poll(Duration.ofMinutes(1)).get(0).headers();
                 consumer.commitSync();
                 return List.of(polled, heard.join(), leased.join());

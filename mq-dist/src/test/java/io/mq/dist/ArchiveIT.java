@@ -126,6 +126,7 @@ class ArchiveIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     void checksumsMatchThePackages() throws IOException {
-        assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS")).contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK");
+        assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS"))
+                .contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK");
     }
 }

@@ -19,7 +19,8 @@ class ClientSizeIT {
         String classPath = target.resolve("mq-client-" + Shell.VERSION + ".jar")
                 + File.pathSeparator
                 + Files.readString(target.resolve("runtime-classpath.txt"));
-        List<File> jars = Stream.of(classPath.split(File.pathSeparator)).map(File::new).toList();
+        List<File> jars =
+                Stream.of(classPath.split(File.pathSeparator)).map(File::new).toList();
 
         assertThat(jars).allMatch(File::isFile).hasSizeLessThanOrEqualTo(10);
         assertThat(jars.stream().mapToLong(File::length).sum()).isLessThan(20_500_000);

@@ -62,7 +62,8 @@ final class ApplicationServer {
     }
 
     /** Boots Payara Micro without an application, because Payara crashes if an EAR is deployed during the boot. */
-    static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http, List<WebApplication> applications)
+    static ApplicationServer boot(
+            RuntimeDirectory directory, Path domain, HttpAddress http, List<WebApplication> applications)
             throws IOException, StartupFailedException {
         // Tells the application that it may configure this JVM and Payara's HTTP listener.
         System.setProperty("io.mq.launcher", "true");

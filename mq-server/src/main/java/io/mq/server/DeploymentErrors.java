@@ -80,7 +80,9 @@ final class DeploymentErrors extends Handler implements AutoCloseable {
 
     /** Joins the lines, and drops the stack frames that some messages contain. */
     private static String oneLine(String text) {
-        return text.replaceAll("\\R\t(at|\\.{3}) .*", "").replaceAll("\\s+", " ").strip();
+        return text.replaceAll("\\R\t(at|\\.{3}) .*", "")
+                .replaceAll("\\s+", " ")
+                .strip();
     }
 
     @Override

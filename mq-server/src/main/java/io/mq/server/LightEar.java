@@ -5,7 +5,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -99,11 +98,7 @@ final class LightEar {
                 }
             }
             out.putNextEntry(new ZipEntry("lib/%s.jar".formatted(OUTSIDE)));
-            JarOutputStream jar = new JarOutputStream(out, referringTo(classPath));
-            // Payara's OpenAPI scanner fails on mq's records, which would break the document of all applications.
-            jar.putNextEntry(new ZipEntry("META-INF/microprofile-config.properties"));
-            jar.write("mp.openapi.scan.disable=true".getBytes(StandardCharsets.UTF_8));
-            jar.finish();
+            new JarOutputStream(out, referringTo(classPath)).finish();
         }
         return light;
     }

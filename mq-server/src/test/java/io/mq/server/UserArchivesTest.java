@@ -1,5 +1,8 @@
 package io.mq.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,8 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class UserArchivesTest {
 
@@ -28,14 +29,18 @@ class UserArchivesTest {
     }
 
     private static String rootOf(String deployment) throws StartupFailedException {
-        return UserArchives.read(List.of(deployment), List.of()).applications().get(0).contextRoot();
+        return UserArchives.read(List.of(deployment), List.of())
+                .applications()
+                .get(0)
+                .contextRoot();
     }
 
     private static void assertRefused(int exitStatus, String message, String... deployments) {
         assertThatThrownBy(() -> UserArchives.read(List.of(deployments), List.of()))
                 .hasMessageContaining(message)
                 .isInstanceOfSatisfying(
-                        StartupFailedException.class, e -> assertThat(e.exitStatus()).isEqualTo(exitStatus));
+                        StartupFailedException.class,
+                        e -> assertThat(e.exitStatus()).isEqualTo(exitStatus));
     }
 
     @ParameterizedTest
@@ -76,7 +81,10 @@ class UserArchivesTest {
         assertRefused(2, "no readable file", directory.resolve("missing.war").toString());
         assertRefused(2, "needs a .war file", war("a.ear"));
         assertRefused(1, "WEB-INF/web.xml", war("a.war", "web.xml", "<web-app>"));
-        assertRefused(1, "not a valid archive", Files.writeString(directory.resolve("b.war"), "text").toString());
+        assertRefused(
+                1,
+                "not a valid archive",
+                Files.writeString(directory.resolve("b.war"), "text").toString());
         Path library = Files.writeString(directory.resolve("users.jar"), "text");
         assertThatThrownBy(() -> UserArchives.read(List.of(), List.of(library)))
                 .hasMessageContaining("users.jar is not a valid archive");

@@ -1,16 +1,16 @@
 package io.mq.web;
 
-import jakarta.enterprise.context.control.RequestContextController;
-import jakarta.enterprise.inject.Instance;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
-import io.mq.core.tls.NodeTls;
 import io.mq.core.error.StartupReport;
+import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.DispatchFilter;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.transport.ServletTransport;
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.FilterRegistration;

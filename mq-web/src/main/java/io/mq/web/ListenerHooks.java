@@ -1,9 +1,7 @@
 package io.mq.web;
 
-import io.mq.core.memory.MemoryBudget;
-import io.mq.core.broker.Broker;
-import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
+import io.mq.core.memory.MemoryBudget;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
 import io.mq.web.filter.HttpAuthenticator;
@@ -15,10 +13,6 @@ import io.mq.web.grizzly.SendBufferProbe;
 import io.mq.web.grizzly.ShutdownHttpHandler;
 import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.transport.ExchangeFilter;
-import jakarta.inject.Inject;
-import jakarta.servlet.ServletContextEvent;
-import jakarta.servlet.ServletContextListener;
-import jakarta.servlet.annotation.WebListener;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -49,7 +43,12 @@ final class ListenerHooks implements HttpMXBean {
     private final ExchangeFilter exchanges;
     private final HttpServerProbe[] probes;
 
-    ListenerHooks(MemoryBudget memory, Configuration configuration, NodeTls tls, HttpAuthenticator authenticator, LeaderWait leaderWait) {
+    ListenerHooks(
+            MemoryBudget memory,
+            Configuration configuration,
+            NodeTls tls,
+            HttpAuthenticator authenticator,
+            LeaderWait leaderWait) {
         exchanges = ExchangeFilter.install(
                 (Transport) invokeOnListener("getTransport"),
                 memory,

@@ -22,7 +22,9 @@ import org.yaml.snakeyaml.Yaml;
  * {@code META-INF/openapi.yaml} and from the Java records for JSON bodies. Payara could generate a document too, but it
  * would omit the error responses and list only one body type per operation.
  */
-@WebServlet(value = {OpenApiPage.PATH, OpenApiPage.PATH + "/"}, asyncSupported = true)
+@WebServlet(
+        value = {OpenApiPage.PATH, OpenApiPage.PATH + "/"},
+        asyncSupported = true)
 public class OpenApiPage extends HttpServlet {
 
     static final String PATH = "/openapi";

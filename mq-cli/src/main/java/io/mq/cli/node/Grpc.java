@@ -1,6 +1,5 @@
 package io.mq.cli.node;
 
-import javax.net.ssl.SSLException;
 import io.grpc.Status.Code;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import javax.net.ssl.SSLException;
 
 /** Creates gRPC clients. Loading gRPC takes almost a second, so only commands that transfer many messages use it. */
 public final class Grpc {
@@ -57,8 +57,7 @@ public final class Grpc {
             }
             throw ExitException.failed(
                     e.reason().isEmpty()
-                            ? "the gRPC call to %s failed: %s; %s"
-                                    .formatted(address, errorMessage(e), advice(e))
+                            ? "the gRPC call to %s failed: %s; %s".formatted(address, errorMessage(e), advice(e))
                             : errorMessage(e));
         }
     }

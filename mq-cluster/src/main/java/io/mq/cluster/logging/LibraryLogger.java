@@ -74,14 +74,13 @@ final class LibraryLogger extends LegacyAbstractLogger {
     @Override
     protected void handleNormalizedLoggingCall(
             org.slf4j.event.Level given, Marker marker, String pattern, Object[] arguments, Throwable thrown) {
-        Level level =
-                switch (given) {
-                    case TRACE -> trace;
-                    case DEBUG -> debug;
-                    case INFO -> info;
-                    case WARN -> warn;
-                    case ERROR -> Level.SEVERE;
-                };
+        Level level = switch (given) {
+            case TRACE -> trace;
+            case DEBUG -> debug;
+            case INFO -> info;
+            case WARN -> warn;
+            case ERROR -> Level.SEVERE;
+        };
         target.logp(level, name, null, MessageFormatter.basicArrayFormat(pattern, arguments), thrown);
     }
 }

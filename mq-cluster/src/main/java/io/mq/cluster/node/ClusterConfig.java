@@ -71,7 +71,10 @@ public record ClusterConfig(
                 configuration.get(ClusterSettings.ELECTION_TIMEOUT),
                 configuration.get(ClusterSettings.SNAPSHOT_BYTES_PER_SECOND),
                 reachable(configuration, NodeSettings.ADDR, address),
-                configuration.get(NodeSettings.HTTP_URL).orElseGet(() -> reachable(configuration, NodeSettings.HTTP_ADDR, address).toString()),
+                configuration
+                        .get(NodeSettings.HTTP_URL)
+                        .orElseGet(() -> reachable(configuration, NodeSettings.HTTP_ADDR, address)
+                                .toString()),
                 NodeFiles.certificates(configuration, address));
     }
 

@@ -85,7 +85,9 @@ public final class RatisGlobals {
 
     static List<Timer> timers() throws ReflectiveOperationException {
         List<?> suppliers = (List<?>) read(TimeoutTimer.class, "timers", TimeoutTimer.getInstance());
-        return suppliers.stream().map(each -> (Timer) ((Supplier<?>) each).get()).toList();
+        return suppliers.stream()
+                .map(each -> (Timer) ((Supplier<?>) each).get())
+                .toList();
     }
 
     /** Reads a private field, because neither Ratis nor gRPC has a method that stops these threads. */

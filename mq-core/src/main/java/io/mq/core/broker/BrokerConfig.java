@@ -84,7 +84,9 @@ public record BrokerConfig(
 
     /** @throws StartupException if the settings are inconsistent with each other */
     public static BrokerConfig from(Configuration configuration) {
-        return from(configuration, ownHeapBytes(Runtime.getRuntime().maxMemory(), configuration.get(LimitSettings.HEAP_PERCENT)));
+        return from(
+                configuration,
+                ownHeapBytes(Runtime.getRuntime().maxMemory(), configuration.get(LimitSettings.HEAP_PERCENT)));
     }
 
     /** Returns mq's part of a heap that it may share with other applications. */

@@ -91,7 +91,12 @@ public final class LimitSettings {
             4 * SettingGroup.GIB,
             "If set, caps each memory share for requests, responses and commands in flight. When a share is full, calls wait or are rejected (BROKER_BUSY). If unset, the shares grow with the heap, up to 256 MiB each.");
 
-    public static final Setting<Integer> HEAP_PERCENT = GROUP.integer("mq.limits.heap-percent", "100", 1, 100, "The percentage of the maximum heap from which the memory budget is sized, but at least 256 MiB. Lower it if other applications share the JVM.");
+    public static final Setting<Integer> HEAP_PERCENT = GROUP.integer(
+            "mq.limits.heap-percent",
+            "100",
+            1,
+            100,
+            "The percentage of the maximum heap from which the memory budget is sized, but at least 256 MiB. Lower it if other applications share the JVM.");
 
     private LimitSettings() {}
 }

@@ -1,11 +1,11 @@
 package io.mq.core.config;
 
-import java.net.URI;
-import java.util.Optional;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The basic settings of a node, such as its listen addresses and data directory. */
@@ -90,7 +90,8 @@ public final class NodeSettings {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        if (!text.matches("https?://[^\\s/?#@]+(/[^\\s?#]*)?") || URI.create(text).getHost() == null) {
+        if (!text.matches("https?://[^\\s/?#@]+(/[^\\s?#]*)?")
+                || URI.create(text).getHost() == null) {
             throw new IllegalArgumentException("is not the URL of a context root");
         }
         return Optional.of(text.replaceFirst("/+$", ""));

@@ -1,8 +1,8 @@
 package io.mq.core.config;
 
-import java.lang.System.Logger.Level;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +30,8 @@ public final class ProcessSource {
 
     /** @throws StartupException if a key is unknown, a value is invalid, or the settings file is unreadable */
     public static Configuration read() {
-        return new ProcessSource(System.getProperties(), System.getenv()).configuration(List.of(), name -> Optional.empty());
+        return new ProcessSource(System.getProperties(), System.getenv())
+                .configuration(List.of(), name -> Optional.empty());
     }
 
     /**
@@ -52,7 +53,8 @@ public final class ProcessSource {
     Configuration sharedConfiguration(Iterable<String> otherNames, Function<String, Optional<String>> others) {
         Set<String> names = allNames(otherNames);
         for (String name : names.stream().filter(Settings::isForeign).toList()) {
-            System.getLogger(ProcessSource.class.getName()).log(Level.WARNING, "Ignoring the {0}", Settings.unknownKey(name));
+            System.getLogger(ProcessSource.class.getName())
+                    .log(Level.WARNING, "Ignoring the {0}", Settings.unknownKey(name));
             names.remove(name);
         }
         return validate(names, others);

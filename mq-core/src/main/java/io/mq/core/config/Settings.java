@@ -80,7 +80,9 @@ public final class Settings {
 
     /** Returns whether a name has mq's prefix, but is too unlike every setting to be a typing mistake. */
     static boolean isForeign(String name) {
-        return name.startsWith(Configuration.PREFIX) && !isKey(name) && nearest(name, KEYS, 2).isEmpty();
+        return name.startsWith(Configuration.PREFIX)
+                && !isKey(name)
+                && nearest(name, KEYS, 2).isEmpty();
     }
 
     private static Optional<String> nearest(String name, List<String> known, int editsMax) {

@@ -217,7 +217,8 @@ class ProcessSourceTest {
     void sharedSourcesMayHoldKeysOfOtherApplicationsButNoTypingMistakes() {
         ProcessSource source = new ProcessSource(new Properties(), NOTHING);
 
-        Configuration configuration = source.sharedConfiguration(List.of("mq.queue-manager", "mq.address"), name -> Optional.empty());
+        Configuration configuration =
+                source.sharedConfiguration(List.of("mq.queue-manager", "mq.address"), name -> Optional.empty());
 
         assertThat(configuration.isGiven(NodeSettings.ADDR)).isFalse();
         assertThatThrownBy(() -> source.sharedConfiguration(List.of("mq.acess.signin"), name -> Optional.empty()))
@@ -226,10 +227,12 @@ class ProcessSourceTest {
 
     @Test
     void httpUrlMustNameAContextRoot() {
-        assertThat(read(Map.of("mq.http-url", "https://[::1]:8181/a/mq/"), NOTHING).get(NodeSettings.HTTP_URL))
+        assertThat(read(Map.of("mq.http-url", "https://[::1]:8181/a/mq/"), NOTHING)
+                        .get(NodeSettings.HTTP_URL))
                 .contains("https://[::1]:8181/a/mq");
         for (String url : List.of("node1:8080", "ftp://node1", "http://node1/mq?x", "http://node1:port")) {
-            assertThatThrownBy(() -> read(Map.of("mq.http-url", url), NOTHING)).hasMessageContaining("is not the URL of a context root");
+            assertThatThrownBy(() -> read(Map.of("mq.http-url", url), NOTHING))
+                    .hasMessageContaining("is not the URL of a context root");
         }
     }
 }

@@ -119,8 +119,8 @@ final class DerbySystem {
             return;
         }
         isStarted = false;
-        try (Connection unexpected =
-                InternalDriver.activeDriver().connect("jdbc:derby:;shutdown=true;deregister=true", new Properties(), 0)) {
+        try (Connection unexpected = InternalDriver.activeDriver()
+                .connect("jdbc:derby:;shutdown=true;deregister=true", new Properties(), 0)) {
             LOG.log(Level.WARNING, "Derby did not stop: {0}", unexpected);
         } catch (SQLException e) {
             if (!ENGINE_IS_DOWN.equals(e.getSQLState())) {

@@ -1,15 +1,15 @@
 package io.mq.ejb.monitoring;
 
-import jakarta.enterprise.context.ContextNotActiveException;
 import io.mq.core.access.SignIn;
-import io.mq.core.config.AccessSettings;
-import io.mq.core.config.Configuration;
-import io.mq.core.error.StartupReport;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
+import io.mq.core.config.AccessSettings;
+import io.mq.core.config.Configuration;
+import io.mq.core.error.StartupReport;
 import jakarta.ejb.EJBException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
@@ -62,7 +62,9 @@ public class HealthChecks {
             BrokerStatus status = broker().status();
             return mayShowDetails()
                     ? answer(isUp, status)
-                    : HealthCheckResponse.named(NAME).status(isUp.test(status.health())).build();
+                    : HealthCheckResponse.named(NAME)
+                            .status(isUp.test(status.health()))
+                            .build();
         } catch (ContextNotActiveException e) {
             // Payara keeps the checks of a failed deployment. They must not fail the health of the whole server.
             return HealthCheckResponse.up("mq-undeployed");

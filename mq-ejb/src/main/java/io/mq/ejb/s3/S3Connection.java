@@ -101,8 +101,8 @@ final class S3Connection implements Closeable {
                 // Many S3-compatible servers reject the SDK's default checksums. Objects have their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .overrideConfiguration(
-                        options -> options.defaultProfileFile(noProfiles).retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .overrideConfiguration(options -> options.defaultProfileFile(noProfiles)
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
                                 .build()))
                 .build();

@@ -25,8 +25,10 @@ class DerbySystemTest {
         try {
             DerbySystem.start(directory);
 
-            assertThat(PropertyUtil.getSystemProperty("derby.system.durability")).isNull();
-            assertThat(PropertyUtil.getSystemProperty("derby.storage.pageCacheSize")).isEqualTo("200");
+            assertThat(PropertyUtil.getSystemProperty("derby.system.durability"))
+                    .isNull();
+            assertThat(PropertyUtil.getSystemProperty("derby.storage.pageCacheSize"))
+                    .isEqualTo("200");
             assertThat(ManagementFactory.getPlatformMBeanServer().getDomains()).doesNotContain("org.apache.derby");
         } finally {
             DerbySystem.stop();

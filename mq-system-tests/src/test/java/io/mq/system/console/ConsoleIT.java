@@ -156,7 +156,10 @@ class ConsoleIT {
             api.call("POST", "topics/traced/messages", Map.of("payload", "", "headers", headers));
         }
 
-        browser.use(ScreenProfile.WIDE_DARK).open("topics/traced").sees("0af76519").seesNo("00000000");
+        browser.use(ScreenProfile.WIDE_DARK)
+                .open("topics/traced")
+                .sees("0af76519")
+                .seesNo("00000000");
         browser.press("0:0").sees("Trace id " + trace).check("trace-id");
         api.reject("traced", "traced", "unwanted");
         browser.open("dead-letters/traced/traced").sees("unwanted", "0af76519");

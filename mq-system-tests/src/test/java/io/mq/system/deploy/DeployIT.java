@@ -1,5 +1,10 @@
 package io.mq.system.deploy;
 
+import static io.mq.system.deploy.LaunchedNode.export;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.Gson;
 import io.mq.system.arquillian.TestEar;
 import io.mq.testkit.process.ServerOptions;
 import java.io.File;
@@ -10,28 +15,23 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.system.deploy.LaunchedNode.export;
-
-import com.google.gson.Gson;
-import java.net.http.WebSocket;
-import java.util.concurrent.CompletionStage;
-import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs two applications beside a broker that requires sign-in through an added identity store. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -44,8 +44,11 @@ class DeployIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        File gson = new File(Gson.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        WebArchive shop = ShrinkWrap.create(WebArchive.class, "shop.war").addClass(Shop.class).addAsLibrary(gson)
+        File gson = new File(
+                Gson.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        WebArchive shop = ShrinkWrap.create(WebArchive.class, "shop.war")
+                .addClass(Shop.class)
+                .addAsLibrary(gson)
                 .addAsWebInfResource(
                         new StringAsset("<payara-web-app><class-loader delegate='false'/></payara-web-app>"),
                         "payara-web.xml");
@@ -59,7 +62,8 @@ class DeployIT {
                           <servlet-mapping><servlet-name>path</servlet-name><url-pattern>/path/*</url-pattern></servlet-mapping>
                         </web-app>"""), "web.xml")
                 .addAsWebResource(
-                        new StringAsset("<%@ page contentType='text/plain;charset=UTF-8' %>${pageContext.request.pathInfo}"),
+                        new StringAsset(
+                                "<%@ page contentType='text/plain;charset=UTF-8' %>${pageContext.request.pathInfo}"),
                         "path.jsp");
         node = LaunchedNode.launch(
                 ServerOptions.in(directory).with("mq.access.sign-in", "required"),
@@ -92,12 +96,15 @@ class DeployIT {
 
     @Test
     void traceIsRefused() throws Exception {
-        assertThat(send(to("/site/pages/").method("TRACE", BodyPublishers.noBody())).statusCode()).isEqualTo(405);
+        assertThat(send(to("/site/pages/").method("TRACE", BodyPublishers.noBody()))
+                        .statusCode())
+                .isEqualTo(405);
     }
 
     @Test
     void uploadsAreNotSubjectToMqsLimitsOrSignIn() throws Exception {
-        assertThat(send(to("/shop/rest/size").POST(BodyPublishers.ofByteArray(new byte[40_000_000]))).body())
+        assertThat(send(to("/shop/rest/size").POST(BodyPublishers.ofByteArray(new byte[40_000_000])))
+                        .body())
                 .isEqualTo("40000000");
     }
 

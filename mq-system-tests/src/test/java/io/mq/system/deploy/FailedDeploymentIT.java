@@ -1,5 +1,8 @@
 package io.mq.system.deploy;
 
+import static io.mq.system.deploy.LaunchedNode.export;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.testkit.process.ServerOptions;
 import java.io.File;
 import java.io.IOException;
@@ -13,9 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.system.deploy.LaunchedNode.export;
-
 
 /** A failed deployment must end the start with status 1 and its cause, after the broker has been closed. */
 class FailedDeploymentIT {
@@ -37,8 +37,7 @@ class FailedDeploymentIT {
     void failedModuleOfTheEarEndsTheStart() throws IOException {
         EnterpriseArchive ear =
                 ShrinkWrap.createFromZipFile(EnterpriseArchive.class, new File(System.getProperty("mq.system.ear")));
-        ear.getAsType(WebArchive.class, "/mq-web.war")
-                .addClass(FailingListener.class);
+        ear.getAsType(WebArchive.class, "/mq-web.war").addClass(FailingListener.class);
 
         assertStartFails("mq.ear", ServerOptions.in(directory).with("io.mq.server.ear", export(ear, directory)));
     }
@@ -49,7 +48,11 @@ class FailedDeploymentIT {
 
             assertThat(output).doesNotContain(" is ready after ");
             assertThat(node.process().exitValue()).isEqualTo(1);
-            assertThat(output.lines()).last().asString().startsWith("mq: cannot deploy " + archive).contains(CAUSE);
+            assertThat(output.lines())
+                    .last()
+                    .asString()
+                    .startsWith("mq: cannot deploy " + archive)
+                    .contains(CAUSE);
         }
         try (Stream<Path> files = Files.walk(options.dataDirectory())) {
             assertThat(files.map(file -> file.getFileName().toString()))

@@ -35,7 +35,8 @@ record LaunchedNode(Process process, Path log, String url) implements AutoClosea
 
     /** Writes an archive to a node's working directory, and returns the file name. */
     static String export(Archive<?> archive, Path directory) {
-        archive.as(ZipExporter.class).exportTo(directory.resolve(archive.getName()).toFile());
+        archive.as(ZipExporter.class)
+                .exportTo(directory.resolve(archive.getName()).toFile());
         return archive.getName();
     }
 

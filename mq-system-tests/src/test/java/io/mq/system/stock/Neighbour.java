@@ -1,21 +1,21 @@
 package io.mq.system.stock;
 
-import java.util.regex.Pattern;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.annotation.WebServlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -30,13 +30,17 @@ public class Neighbour extends HttpServlet {
             Pattern.compile("(?i)^mq-|^io\\.mq\\.(?!system)|grpc|netty|ratis|jgroups|derby|prometheus|HttpClient-");
 
     @Override
-    protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException, ServletException {
+    protected void doGet(HttpServletRequest request, HttpServletResponse response)
+            throws IOException, ServletException {
         try {
             Stream<?> items = switch (request.getPathInfo()) {
                 case "/properties" -> System.getProperties().entrySet().stream();
                 case "/logging" -> logSettings();
                 case "/listeners" -> listenerHooks();
-                case "/threads" -> Thread.getAllStackTraces().keySet().stream().filter(Neighbour::isOfMq).map(Thread::getName);
+                case "/threads" ->
+                    Thread.getAllStackTraces().keySet().stream()
+                            .filter(Neighbour::isOfMq)
+                            .map(Thread::getName);
                 case "/class-loaders" -> mqClassLoaders();
                 default -> throw new ServletException("there is no report " + request.getPathInfo());
             };
@@ -104,7 +108,9 @@ public class Neighbour extends HttpServlet {
     }
 
     private static Object service(String type) throws ReflectiveOperationException {
-        return Class.forName("org.glassfish.internal.api.Globals").getMethod("get", Class.class).invoke(null, Class.forName(type));
+        return Class.forName("org.glassfish.internal.api.Globals")
+                .getMethod("get", Class.class)
+                .invoke(null, Class.forName(type));
     }
 
     private static Object call(Object target, String name, Object... arguments) throws ReflectiveOperationException {

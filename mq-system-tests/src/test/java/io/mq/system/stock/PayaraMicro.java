@@ -24,7 +24,10 @@ final class PayaraMicro extends StockServer {
                 set configs.config.server-config.admin-service.das-config.autodeploy-polling-interval-in-seconds=1
                 """);
         List<String> arguments = new ArrayList<>(JVM_OPTIONS);
-        arguments.addAll(List.of("-Djava.io.tmpdir=" + directory, "-jar", DISTRIBUTIONS.resolve(jar).toString()));
+        arguments.addAll(List.of(
+                "-Djava.io.tmpdir=" + directory,
+                "-jar",
+                DISTRIBUTIONS.resolve(jar).toString()));
         arguments.addAll(List.of("--nohazelcast", "--disablephonehome", "--port", Integer.toString(httpPort)));
         arguments.addAll(List.of("--rootdir", directory.resolve("root").toString()));
         arguments.addAll(List.of("--prebootcommandfile", preBootCommands.toString()));

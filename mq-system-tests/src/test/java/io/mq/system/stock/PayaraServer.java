@@ -1,5 +1,7 @@
 package io.mq.system.stock;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The default domain of Payara Server, operated with asadmin. */
 final class PayaraServer extends StockServer {
@@ -49,7 +50,8 @@ final class PayaraServer extends StockServer {
         assertThat(domain).contains(HAZELCAST);
         Map<String, Integer> known = Map.of("8080", httpPort, "4848", adminPort);
         return PORT.matcher(domain)
-                .replaceAll(port -> known.getOrDefault(port.group(), Ports.free()).toString())
+                .replaceAll(
+                        port -> known.getOrDefault(port.group(), Ports.free()).toString())
                 .replace("0.0.0.0", "127.0.0.1")
                 .replace("<network-listener port", "<network-listener address=\"127.0.0.1\" port")
                 .replaceFirst(

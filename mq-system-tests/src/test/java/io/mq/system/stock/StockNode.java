@@ -1,28 +1,33 @@
 package io.mq.system.stock;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A stock server and the settings that make its mq a node of a secured cluster. */
 record StockNode(String name, StockServer server, int grpcPort, int clusterPort) {
 
     static final String CONTEXT_ROOT = "/tools/queue";
 
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     static StockNode on(String name, StockServer server) {
         return new StockNode(name, server, Ports.free(), Ports.freeInARow(2));
@@ -33,15 +38,23 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
         ServerOptions files = ServerOptions.in(server.directory);
         Login administrator = SecuredDirectory.secure(files, secureOptions);
         server.launch(Map.of(
-                "mq.node-id", name,
-                "mq.data-dir", files.dataDirectory().toString(),
-                "mq.addr", grpcAddress(),
-                "mq.context-root", CONTEXT_ROOT,
-                "mq.http-url", server.url() + CONTEXT_ROOT,
-                "mq.cluster.addr", clusterAddress(),
-                "mq.cluster.seeds", cluster.stream().map(StockNode::clusterAddress).collect(Collectors.joining(",")),
+                "mq.node-id",
+                name,
+                "mq.data-dir",
+                files.dataDirectory().toString(),
+                "mq.addr",
+                grpcAddress(),
+                "mq.context-root",
+                CONTEXT_ROOT,
+                "mq.http-url",
+                server.url() + CONTEXT_ROOT,
+                "mq.cluster.addr",
+                clusterAddress(),
+                "mq.cluster.seeds",
+                cluster.stream().map(StockNode::clusterAddress).collect(Collectors.joining(",")),
                 // The default would cause spurious elections on a loaded machine.
-                "mq.cluster.election-timeout", "2s"));
+                "mq.cluster.election-timeout",
+                "2s"));
         return administrator;
     }
 
@@ -72,6 +85,14 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
         return send(HttpRequest.newBuilder(URI.create(server.url() + path)));
     }
 
+    /** Sends the text on a new connection, which the caller must close. */
+    Socket sendRaw(String text) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.httpPort);
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
     /** Returns one of {@link Neighbour}'s reports. */
     List<String> report(String report) {
         HttpResponse<String> response = getFromServer("/neighbour/" + report);
@@ -80,7 +101,8 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
     }
 
     private static HttpResponse<String> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString()).join();
+        return HTTP.sendAsync(request.timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString())
+                .join();
     }
 
     @Override

@@ -14,9 +14,8 @@ import org.awaitility.core.ConditionFactory;
 import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
-import org.jboss.shrinkwrap.api.spec.WebArchive;
-import org.awaitility.core.ConditionFactory;
 import org.jboss.shrinkwrap.api.exporter.ZipStoredExporter;
+import org.jboss.shrinkwrap.api.spec.WebArchive;
 
 /** An unmodified Payara in its own process. It listens only on loopback, and runs {@link Neighbour} from its start. */
 public abstract class StockServer implements AutoCloseable {
@@ -83,7 +82,10 @@ public abstract class StockServer implements AutoCloseable {
         Files.createDirectories(log().getParent());
         Files.deleteIfExists(log());
         Path neighbour = Files.createDirectories(directory).resolve("neighbour.war");
-        ShrinkWrap.create(WebArchive.class).addClass(Neighbour.class).as(ZipExporter.class).exportTo(neighbour.toFile());
+        ShrinkWrap.create(WebArchive.class)
+                .addClass(Neighbour.class)
+                .as(ZipExporter.class)
+                .exportTo(neighbour.toFile());
         List<String> commands = new ArrayList<>();
         settings.forEach((key, value) -> commands.add(
                 "set-config-property --source=domain --propertyName=%s --propertyValue=%s".formatted(key, value)));
@@ -107,7 +109,9 @@ public abstract class StockServer implements AutoCloseable {
     ConditionFactory await() {
         return Awaitility.await("see " + log())
                 .atMost(TIMEOUT)
-                .failFast("the server has exited; see " + log(), () -> !process.orElseThrow().isAlive());
+                .failFast(
+                        "the server has exited; see " + log(),
+                        () -> !process.orElseThrow().isAlive());
     }
 
     Path log() {

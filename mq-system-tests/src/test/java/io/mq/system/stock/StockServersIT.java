@@ -1,6 +1,11 @@
 package io.mq.system.stock;
 
-import org.junit.jupiter.api.BeforeEach;
+import static io.mq.system.stock.StockNode.CONTEXT_ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.mq.proto.AdminServiceGrpc;
@@ -16,6 +21,9 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,9 +36,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jboss.arquillian.container.test.api.Deployer;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
 import org.jboss.arquillian.junit5.ArquillianExtension;
+import org.jboss.arquillian.test.api.ArquillianResource;
 import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
@@ -39,6 +49,7 @@ import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -47,14 +58,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.system.stock.StockNode.CONTEXT_ROOT;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import org.jboss.arquillian.container.test.api.Deployer;
-import org.jboss.arquillian.test.api.ArquillianResource;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
@@ -111,7 +114,9 @@ class StockServersIT {
     }
 
     private static <T extends Archive<T>> T built(Class<T> type, String name, String property) {
-        return ShrinkWrap.create(ZipImporter.class, name).importFrom(new File(System.getProperty(property))).as(type);
+        return ShrinkWrap.create(ZipImporter.class, name)
+                .importFrom(new File(System.getProperty(property)))
+                .as(type);
     }
 
     @BeforeAll
@@ -121,7 +126,8 @@ class StockServersIT {
         NODES.add(StockNode.on("micro-6", new PayaraMicro(directory.resolve("micro-6"), jdk, 6)));
         // Without Java 21, a second Micro 6 takes this place, because the cluster needs three nodes.
         NODES.add(StockNode.on(
-                "micro-7", new PayaraMicro(directory.resolve("micro-7"), JAVA_21.orElse(jdk), JAVA_21.isPresent() ? 7 : 6)));
+                "micro-7",
+                new PayaraMicro(directory.resolve("micro-7"), JAVA_21.orElse(jdk), JAVA_21.isPresent() ? 7 : 6)));
         String authority = directory.resolve("authority").toString();
         administrator = NODES.get(0).launch(NODES, "--new-authority", authority);
         NODES.get(1).launch(NODES, "--authority", authority);
@@ -168,7 +174,8 @@ class StockServersIT {
         for (StockNode node : NODES) {
             awaitReady(node);
         }
-        assertThat(NODES.get(0).get(administrator, "/api/v1/cluster").body()).contains("server-6", "micro-6", "micro-7");
+        assertThat(NODES.get(0).get(administrator, "/api/v1/cluster").body())
+                .contains("server-6", "micro-6", "micro-7");
         isClusterMissing = false;
     }
 
@@ -181,16 +188,24 @@ class StockServersIT {
         ManagedChannel channel = administrator.channel(node.grpcAddress()).build();
         try {
             MessageQueueServiceBlockingStub mq = MessageQueueServiceGrpc.newBlockingStub(channel);
-            mq.createTopic(CreateTopicRequest.newBuilder().setName(node.name()).setPartitions(1).build());
-            mq.publish(PublishRequest.newBuilder().setTopic(node.name()).setPayload(ByteString.copyFromUtf8("by-grpc")).build());
+            mq.createTopic(CreateTopicRequest.newBuilder()
+                    .setName(node.name())
+                    .setPartitions(1)
+                    .build());
+            mq.publish(PublishRequest.newBuilder()
+                    .setTopic(node.name())
+                    .setPayload(ByteString.copyFromUtf8("by-grpc"))
+                    .build());
         } finally {
             channel.shutdownNow();
         }
 
-        assertThat(node.post(administrator, topic + "/messages", "by-rest").body()).contains("\"offset\":1");
+        assertThat(node.post(administrator, topic + "/messages", "by-rest").body())
+                .contains("\"offset\":1");
 
         for (StockNode reader : NODES) {
-            assertThat(reader.get(administrator, topic + "/partitions/0/messages?encoding=utf8").body())
+            assertThat(reader.get(administrator, topic + "/partitions/0/messages?encoding=utf8")
+                            .body())
                     .as(reader.name())
                     .contains("by-grpc", "by-rest");
         }
@@ -205,8 +220,51 @@ class StockServersIT {
                 .results()
                 .map(link -> "/" + link.group(1));
 
-        assertThat(files).isNotEmpty().allMatch(file -> node.get(Login.NONE, file).statusCode() == 200);
-        assertThat(node.get(administrator, "/openapi").body().lines()).anyMatch(line -> line.endsWith("url: " + CONTEXT_ROOT));
+        assertThat(files)
+                .isNotEmpty()
+                .allMatch(file -> node.get(Login.NONE, file).statusCode() == 200);
+        assertThat(node.get(administrator, "/openapi").body().lines())
+                .anyMatch(line -> line.endsWith("url: " + CONTEXT_ROOT));
+        assertThat(node.getFromServer("/openapi").statusCode()).isEqualTo(200);
+        assertThat(node.get(administrator, "/metrics%3F.jsp").statusCode()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void stalledUploadsLeaveTheServersThreadPoolFree(StockNode node) throws IOException {
+        assumeAvailable(node);
+        int moreThanThePool = 210;
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < moreThanThePool; i++) {
+                stalled.add(node.sendRaw(
+                        "POST " + CONTEXT_ROOT + "/api/v1/topics HTTP/1.1\r\nHost: mq\r\nContent-Length: 9\r\n\r\n{"));
+            }
+
+            assertThat(node.report("properties")).isNotEmpty();
+
+            // No upload had to time out before the other application got a thread.
+            stalled.get(0).setSoTimeout(1);
+            assertThatThrownBy(stalled.get(0).getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void pipelinedRequestsAreAllAnswered(StockNode node) throws IOException {
+        assumeAvailable(node);
+        String head = "GET " + CONTEXT_ROOT + "/api/v1/health HTTP/1.1\r\nHost: mq\r\n";
+
+        try (Socket socket = node.sendRaw((head + "\r\n").repeat(9) + head + "Connection: close\r\n\r\n")) {
+            String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+            assertThat(Pattern.compile("HTTP/1.1 ").matcher(responses).results())
+                    .hasSize(10);
+        }
     }
 
     @ParameterizedTest
@@ -214,7 +272,9 @@ class StockServersIT {
     void healthAndMetricsDescribeTheBroker(StockNode node) {
         assumeAvailable(node);
         for (String check : List.of("live", "ready", "started")) {
-            assertThat(node.getFromServer("/health/" + check).body()).contains("mq-broker").doesNotContain("DOWN");
+            assertThat(node.getFromServer("/health/" + check).body())
+                    .contains("mq-broker")
+                    .doesNotContain("DOWN");
         }
         assertThat(node.get(administrator, "/metrics").body()).contains("mq_ready 1.0");
     }
@@ -289,10 +349,14 @@ class StockServersIT {
         for (int port : node.ports()) {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         }
-        node.server().await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
-            assertThat(node.report("threads")).isEmpty();
-            // Caches in the JDK and in Payara can retain one deployment, however many there were.
-            assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
-        });
+        node.server()
+                .await()
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> {
+                    assertThat(node.report("threads")).isEmpty();
+                    // Caches in the JDK and in Payara can retain one deployment, however many there were.
+                    assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
+                });
     }
 }

@@ -1,7 +1,12 @@
 package io.mq.system.stock;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
+import io.mq.client.Message;
 import io.mq.client.MqClient;
+import io.mq.client.Producer;
 import io.mq.testkit.process.Login;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.mq.client.Consumer;
-import io.mq.client.Message;
-import io.mq.client.Producer;
 
 /** Publishes over gRPC and through each node's REST API, and consumes in a group, while nodes come and go. */
 final class Traffic implements AutoCloseable {
@@ -37,19 +38,24 @@ final class Traffic implements AutoCloseable {
     private final Consumer consumer;
 
     Traffic(List<StockNode> nodes, Login login) {
-        client = login.applyTo(MqClient.forAddresses(nodes.stream().map(StockNode::grpcAddress).toList())).build();
+        client = login.applyTo(MqClient.forAddresses(
+                        nodes.stream().map(StockNode::grpcAddress).toList()))
+                .build();
         client.admin().createTopic(TOPIC, 3).join();
         producer = client.producer(TOPIC);
         consumer = client.consumer(ConsumerConfig.group(TOPIC, TOPIC).build());
         consumer.listen(message -> consumed.add(message.payloadText()));
         publishers.add(threads.scheduleWithFixedDelay(this::publishOverGrpc, 0, 50, TimeUnit.MILLISECONDS));
         for (StockNode node : nodes) {
-            publishers.add(threads.scheduleWithFixedDelay(() -> publishOverRest(node, login), 0, 300, TimeUnit.MILLISECONDS));
+            publishers.add(
+                    threads.scheduleWithFixedDelay(() -> publishOverRest(node, login), 0, 300, TimeUnit.MILLISECONDS));
         }
     }
 
     private void publishOverGrpc() {
-        List<String> texts = Stream.generate(() -> "grpc-" + numbers.incrementAndGet()).limit(10).toList();
+        List<String> texts = Stream.generate(() -> "grpc-" + numbers.incrementAndGet())
+                .limit(10)
+                .toList();
         texts.stream().map(text -> producer.send(Message.of(text))).toList().forEach(CompletableFuture::join);
         acknowledged.addAll(texts);
     }
@@ -57,7 +63,9 @@ final class Traffic implements AutoCloseable {
     private void publishOverRest(StockNode node, Login login) {
         String text = "rest-" + numbers.incrementAndGet();
         try {
-            if (node.post(login, "/api/v1/topics/" + TOPIC + "/messages", text).body().contains("\"offset\"")) {
+            if (node.post(login, "/api/v1/topics/" + TOPIC + "/messages", text)
+                    .body()
+                    .contains("\"offset\"")) {
                 acknowledged.add(text);
             }
         } catch (CompletionException e) {
@@ -74,10 +82,12 @@ final class Traffic implements AutoCloseable {
         Map<String, Integer> copies = new ConcurrentHashMap<>();
         try (Consumer reader = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
             reader.listen(message -> copies.merge(message.payloadText(), 1, Integer::sum));
-            Awaitility.await().atMost(StockServer.TIMEOUT).untilAsserted(() -> assertThat(acknowledged)
-                    .filteredOn(text -> !consumed.contains(text) || copies.getOrDefault(text, 0) != 1)
-                    .as("messages that were lost or stored twice")
-                    .isEmpty());
+            Awaitility.await()
+                    .atMost(StockServer.TIMEOUT)
+                    .untilAsserted(() -> assertThat(acknowledged)
+                            .filteredOn(text -> !consumed.contains(text) || copies.getOrDefault(text, 0) != 1)
+                            .as("messages that were lost or stored twice")
+                            .isEmpty());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.mq.testkit.cluster;
 
-import java.io.UncheckedIOException;
 import io.mq.testkit.process.AtExit;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Serves the console's files from memory. They are loaded on the first request. */
-@WebServlet(value = {ConsolePage.INDEX, ConsolePage.FOLDER + "/*"}, asyncSupported = true)
+@WebServlet(
+        value = {ConsolePage.INDEX, ConsolePage.FOLDER + "/*"},
+        asyncSupported = true)
 public class ConsolePage extends HttpServlet {
 
     static final String INDEX = "/index.html";
@@ -65,7 +67,9 @@ public class ConsolePage extends HttpServlet {
         if (prefix.isEmpty()) {
             return files.get(INDEX);
         }
-        String page = files.get(INDEX).text().replace("<head>", "<head><base href=\"" + prefix + request.getContextPath() + "/\">");
+        String page = files.get(INDEX)
+                .text()
+                .replace("<head>", "<head><base href=\"" + prefix + request.getContextPath() + "/\">");
         return new ConsoleFile(INDEX, page.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -1,13 +1,13 @@
 package io.mq.web.filter;
 
-import jakarta.enterprise.context.control.RequestContextController;
-import jakarta.enterprise.inject.Instance;
 import io.mq.core.error.BrokerException;
 import io.mq.web.forward.HttpForwarder;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.problem.ErrorPage;
 import io.mq.web.request.BasePaths;
 import io.mq.web.transport.ServletTransport;
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.inject.Instance;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -33,7 +33,11 @@ public final class DispatchFilter extends HttpFilter {
     private final LeaderWait leaderWait;
     private final Instance<RequestContextController> requestScopes;
 
-    public DispatchFilter(ServletTransport transport, HttpAuthenticator authenticator, LeaderWait leaderWait, Instance<RequestContextController> requestScopes) {
+    public DispatchFilter(
+            ServletTransport transport,
+            HttpAuthenticator authenticator,
+            LeaderWait leaderWait,
+            Instance<RequestContextController> requestScopes) {
         this.requestScopes = requestScopes;
         this.transport = transport;
         this.authenticator = authenticator;

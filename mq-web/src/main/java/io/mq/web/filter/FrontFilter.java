@@ -1,6 +1,5 @@
 package io.mq.web.filter;
 
-import jakarta.servlet.DispatcherType;
 import io.mq.core.error.BrokerException;
 import io.mq.web.console.SecurityHeaders;
 import io.mq.web.problem.Problem;
@@ -11,6 +10,7 @@ import io.mq.web.request.Target;
 import io.mq.web.resource.Responder;
 import io.mq.web.transport.Exchange;
 import jakarta.inject.Inject;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.annotation.WebFilter;
@@ -30,7 +30,10 @@ import java.util.Set;
  * mishandle. For example, the container might return 200 for an unsupported method, or silently replace invalid
  * characters in a URL.
  */
-@WebFilter(urlPatterns = "/*", asyncSupported = true, dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ASYNC})
+@WebFilter(
+        urlPatterns = "/*",
+        asyncSupported = true,
+        dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ASYNC})
 public class FrontFilter extends HttpFilter {
 
     /** The HTTP methods allowed for pages, as opposed to JAX-RS resources. */
@@ -118,8 +121,7 @@ public class FrontFilter extends HttpFilter {
         Problem.of(refusal).write(response);
     }
 
-    static void sendProblem(int status, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
+    static void sendProblem(int status, HttpServletRequest request, HttpServletResponse response) throws IOException {
         Problem.ofHttp(status, request.getMethod(), request.getRequestURI()).write(response);
     }
 

@@ -1,9 +1,9 @@
 package io.mq.web.filter;
 
-import io.mq.core.error.StartupReport;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.error.StartupReport;
 import io.mq.core.session.Credentials;
 import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
@@ -13,9 +13,7 @@ import io.mq.web.forward.HttpForwarder;
 import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.OriginAttribute;
-import io.mq.web.resource.Responder;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
@@ -212,8 +210,10 @@ public class HttpAuthenticator {
     }
 
     private static Credentials credentials(HttpServletRequest request) {
-        // Ignore client certificates on a stock server. It accepts those of every CA in its own trust store, not only mq's.
-        X509Certificate[] chain = StartupReport.hasLauncher() ? (X509Certificate[]) request.getAttribute(CERTIFICATES) : null;
+        // Ignore client certificates on a stock server. It accepts those of every CA in its own trust store, not only
+        // mq's.
+        X509Certificate[] chain =
+                StartupReport.hasLauncher() ? (X509Certificate[]) request.getAttribute(CERTIFICATES) : null;
         return credentials(
                 request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
     }

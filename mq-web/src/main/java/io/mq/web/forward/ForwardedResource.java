@@ -1,10 +1,10 @@
 package io.mq.web.forward;
 
-import io.mq.web.request.BasePaths;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
+import io.mq.web.request.BasePaths;
 import io.mq.web.request.ExtraParameters;
 import io.mq.web.request.OriginAttribute;
 import io.mq.web.resource.Responder;
@@ -126,7 +126,8 @@ public class ForwardedResource {
                 .forEach((name, values) -> values.forEach(value -> response.header(
                         name,
                         name.equalsIgnoreCase(HttpHeaders.LOCATION)
-                                ? origin.external(URI.create(localLocation(value, leaderResponse.leader().contextRoot(), base)))
+                                ? origin.external(URI.create(localLocation(
+                                        value, leaderResponse.leader().contextRoot(), base)))
                                 : value)));
         return response;
     }

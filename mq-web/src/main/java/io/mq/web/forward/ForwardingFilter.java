@@ -1,8 +1,8 @@
 package io.mq.web.forward;
 
-import io.mq.web.request.BasePaths;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
+import io.mq.web.request.BasePaths;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Priorities;
@@ -41,7 +41,10 @@ public class ForwardingFilter implements ContainerRequestFilter {
         if (!leadership.isLeading() && METHODS.contains(request.getMethod())) {
             request.setProperty(LEADERSHIP, leadership);
             URI base = request.getUriInfo().getBaseUri();
-            request.setProperty(TARGET, BasePaths.withinApplication(target(request.getUriInfo().getRequestUri()), BasePaths.contextRoot(base)));
+            request.setProperty(
+                    TARGET,
+                    BasePaths.withinApplication(
+                            target(request.getUriInfo().getRequestUri()), BasePaths.contextRoot(base)));
             request.setRequestUri(base, base.resolve(ForwardedResource.PATH));
         }
     }

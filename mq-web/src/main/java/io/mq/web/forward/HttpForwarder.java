@@ -228,11 +228,14 @@ public final class HttpForwarder {
 
     private CompletableFuture<HttpResponse<BodySource>> start(Request request, NodeAddresses leader) {
         if (leader.hasHttpUrl()) {
-            // A stock server does not ask for this node's certificate, so the leader checks the caller's credentials itself.
+            // A stock server does not ask for this node's certificate, so the leader checks the caller's credentials
+            // itself.
             return stockClient.sendAsync(
                     outgoingRequest(leader.http(), request.without(ForwardedCaller.HEADER)), HttpForwarder::body);
         }
-        Request vouched = first(request.headers(), ForwardedCaller.HEADER).isPresent() ? request.without("Authorization") : request;
+        Request vouched = first(request.headers(), ForwardedCaller.HEADER).isPresent()
+                ? request.without("Authorization")
+                : request;
         return dialing.isPresent() && leader.takesTls()
                 ? sendEncrypted(vouched, leader)
                 : client.sendAsync(outgoingRequest("http://" + leader.http(), vouched), HttpForwarder::body);

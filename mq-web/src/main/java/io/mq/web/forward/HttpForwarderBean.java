@@ -1,9 +1,9 @@
 package io.mq.web.forward;
 
-import io.mq.web.transport.HttpThreads;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.transport.HttpThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -18,7 +18,10 @@ public final class IgnoredUpgradeProbe extends HttpServerProbe.Adapter {
     @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
         HttpRequestPacket packet = request.getRequest();
-        if (packet.isIgnoreContentModifiers() && packet.getContentLength() <= 0 && !packet.isChunked() && !OtherApplications.serve(packet.getRequestURI())) {
+        if (packet.isIgnoreContentModifiers()
+                && packet.getContentLength() <= 0
+                && !packet.isChunked()
+                && !OtherApplications.serve(packet.getRequestURI())) {
             packet.setExpectContent(false);
         }
     }

@@ -75,7 +75,10 @@ public class MetricsResource {
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
-        return SCRAPES.submit(() -> scrape(writer), responder.exchange().executor(), responder.exchange().whenResponding());
+        return SCRAPES.submit(
+                () -> scrape(writer),
+                responder.exchange().executor(),
+                responder.exchange().whenResponding());
     }
 
     private Response scrape(ExpositionFormatWriter writer) {

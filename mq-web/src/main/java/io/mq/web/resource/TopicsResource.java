@@ -88,7 +88,9 @@ public class TopicsResource {
         return responder
                 .after(barrier.readAsync(() -> session.watch().sample()))
                 .thenCompose(sample -> LISTINGS.submit(
-                        () -> page(parameters, sample), responder.exchange().executor(), responder.exchange().whenResponding()));
+                        () -> page(parameters, sample),
+                        responder.exchange().executor(),
+                        responder.exchange().whenResponding()));
     }
 
     private TopicList page(ListParameters parameters, Sample sample) {

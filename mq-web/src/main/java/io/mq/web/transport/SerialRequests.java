@@ -28,19 +28,22 @@ public final class SerialRequests {
      * @param responding completes when the response is rendered. The next step then starts, because writing may block.
      * @throws io.mq.core.error.BrokerException {@code BROKER_BUSY} if too many requests are waiting
      */
-    public synchronized <T> CompletionStage<T> submit(Supplier<T> step, Executor executor, CompletionStage<Void> responding) {
+    public synchronized <T> CompletionStage<T> submit(
+            Supplier<T> step, Executor executor, CompletionStage<Void> responding) {
         if (!permits.tryAcquire()) {
             throw HttpLimit.SERIAL_REQUESTS.refusal(WAITING_MAX);
         }
         CompletableFuture<T> result = new CompletableFuture<>();
         last = last.thenRunAsync(
-                () -> {
-                    // Run the step on this thread. Completing the future also makes JAX-RS render the response on this
-                    // thread, so the next step waits for that work too.
-                    var unused = result.completeAsync(step, Runnable::run);
-                    permits.release();
-                },
-                executor).applyToEither(responding, done -> null);
+                        () -> {
+                            // Run the step on this thread. Completing the future also makes JAX-RS render the response
+                            // on this
+                            // thread, so the next step waits for that work too.
+                            var unused = result.completeAsync(step, Runnable::run);
+                            permits.release();
+                        },
+                        executor)
+                .applyToEither(responding, done -> null);
         return result;
     }
 }

@@ -1,9 +1,9 @@
 package io.mq.web.transport;
 
-import io.mq.web.request.Field;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryBudget;
+import io.mq.web.request.Field;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -130,7 +130,8 @@ public final class ServletTransport implements AutoCloseable {
             exchange.refuse(Field.invalid("Upgrade", "is not supported together with a chunked body; leave it out"));
             return List.of();
         }
-        // Do not rely on the end of the stream. After an Upgrade header, Payara treats the whole connection as the body.
+        // Do not rely on the end of the stream. After an Upgrade header, Payara treats the whole connection as the
+        // body.
         long remaining = declared < 0 && mayHaveUnsizedBody(request) ? Long.MAX_VALUE : Math.max(declared, 0);
         byte[] buffer = new byte[(int) Math.min(READ_BYTES, remaining)];
         try {

@@ -39,11 +39,12 @@ final class UploadWaits {
 
     void wakeDisconnected() {
         // Interrupt under the entry's lock, so that the thread cannot have left await().
-        waiting.keySet().forEach(key -> waiting.computeIfPresent(key, (thread, exchange) -> {
-            if (!exchange.isConnected()) {
-                thread.interrupt();
-            }
-            return exchange;
-        }));
+        waiting.keySet()
+                .forEach(key -> waiting.computeIfPresent(key, (thread, exchange) -> {
+                    if (!exchange.isConnected()) {
+                        thread.interrupt();
+                    }
+                    return exchange;
+                }));
     }
 }

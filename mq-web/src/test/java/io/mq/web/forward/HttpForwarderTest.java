@@ -247,7 +247,9 @@ class HttpForwarderTest {
 
     private RecordedHttpRequest forwardSignedIn() throws Exception {
         Map<String, List<String>> headers = Map.of("authorization", List.of("Bearer t"), "mq-caller", List.of("c"));
-        get(requests.send(new Request("GET", "/api/v1/topics", headers, NO_BODY), leadership)).body().close();
+        get(requests.send(new Request("GET", "/api/v1/topics", headers, NO_BODY), leadership))
+                .body()
+                .close();
         return get(recorded);
     }
 

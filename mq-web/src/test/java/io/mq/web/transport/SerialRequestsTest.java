@@ -3,9 +3,9 @@ package io.mq.web.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SerialRequestsTest {
@@ -29,13 +29,16 @@ class SerialRequestsTest {
     @Test
     void requestsBeyondTheLimitAreRefusedUntilOneHasEnded() {
         for (int i = 0; i < SerialRequests.WAITING_MAX; i++) {
-            assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>())).isNotDone();
+            assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>()))
+                    .isNotDone();
         }
-        assertThatThrownBy(() -> requests.submit(() -> 1, workers::add, new CompletableFuture<>())).hasMessageContaining("'http-serial-requests'");
+        assertThatThrownBy(() -> requests.submit(() -> 1, workers::add, new CompletableFuture<>()))
+                .hasMessageContaining("'http-serial-requests'");
 
         workers.remove().run();
 
-        assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>())).isNotDone();
+        assertThat(requests.submit(() -> 1, workers::add, new CompletableFuture<>()))
+                .isNotDone();
     }
 
     @Test

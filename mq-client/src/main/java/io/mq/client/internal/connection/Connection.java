@@ -1,9 +1,9 @@
 package io.mq.client.internal.connection;
 
-import io.mq.shaded.io.grpc.CallOptions;
-import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Waiting;
+import io.mq.shaded.io.grpc.CallOptions;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -40,9 +40,11 @@ public final class CredentialsAdapter {
      */
     public static ChannelCredentials forChannel(io.grpc.ChannelCredentials credentials) {
         return find(credentials)
-                .orElseThrow(() -> new IllegalArgumentException(credentials.getClass().getName()
-                        + " is not supported, because the client has its own copy of gRPC's transport; use"
-                        + " io.grpc.TlsChannelCredentials, which accepts custom key managers and trust managers"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                credentials.getClass().getName()
+                                        + " is not supported, because the client has its own copy of gRPC's transport; use"
+                                        + " io.grpc.TlsChannelCredentials, which accepts custom key managers and trust managers"));
     }
 
     private static Optional<ChannelCredentials> find(io.grpc.ChannelCredentials credentials) {
@@ -149,7 +151,8 @@ public final class CredentialsAdapter {
             return io.grpc.MethodDescriptor.newBuilder(
                             new Codec<>(method.getRequestMarshaller()), new Codec<>(method.getResponseMarshaller()))
                     .setFullMethodName(method.getFullMethodName())
-                    .setType(io.grpc.MethodDescriptor.MethodType.valueOf(method.getType().name()))
+                    .setType(io.grpc.MethodDescriptor.MethodType.valueOf(
+                            method.getType().name()))
                     .build();
         }
 
@@ -183,7 +186,8 @@ public final class CredentialsAdapter {
         }
     }
 
-    private record Codec<T>(MethodDescriptor.Marshaller<T> relocated) implements io.grpc.MethodDescriptor.Marshaller<T> {
+    private record Codec<T>(MethodDescriptor.Marshaller<T> relocated)
+            implements io.grpc.MethodDescriptor.Marshaller<T> {
         @Override
         public InputStream stream(T value) {
             return relocated.stream(value);

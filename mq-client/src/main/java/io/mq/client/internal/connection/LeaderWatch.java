@@ -1,16 +1,16 @@
 package io.mq.client.internal.connection;
 
+import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Times;
+import io.mq.proto.Leader;
+import io.mq.proto.WatchLeaderRequest;
 import io.mq.shaded.io.grpc.CallOptions;
 import io.mq.shaded.io.grpc.ClientCall;
 import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.Metadata;
 import io.mq.shaded.io.grpc.Status;
 import io.mq.shaded.io.grpc.Status.Code;
-import io.mq.client.internal.support.Backoff;
-import io.mq.client.internal.support.Times;
 import io.mq.shaded.proto.AdminServiceGrpc;
-import io.mq.proto.Leader;
-import io.mq.proto.WatchLeaderRequest;
 import java.time.Duration;
 import java.util.Set;
 

@@ -1,8 +1,8 @@
 package io.mq.client.internal.connection;
 
-import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.batch.Partitioner;
 import io.mq.proto.Leader;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

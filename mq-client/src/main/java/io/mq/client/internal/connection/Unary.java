@@ -1,10 +1,10 @@
 package io.mq.client.internal.connection;
 
+import io.mq.client.internal.support.Errors;
 import io.mq.shaded.io.grpc.ClientCall;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.stub.ClientCalls;
 import io.mq.shaded.io.grpc.stub.StreamObserver;
-import io.mq.client.internal.support.Errors;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes unary gRPC calls with the client's deadline. */

@@ -1,8 +1,5 @@
 package io.mq.client.internal.producer;
 
-import io.mq.shaded.io.grpc.ClientCall;
-import io.mq.shaded.io.grpc.Metadata;
-import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ReconnectingStream;
@@ -12,6 +9,9 @@ import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamReady;
 import io.mq.proto.PublishStreamRequest;
 import io.mq.proto.PublishStreamResponse;
+import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.Status;
 
 /** A single {@code PublishStream} gRPC call. Confined to the event loop. */
 final class PublishCall extends ClientCall.Listener<PublishStreamResponse> implements ReconnectingStream.Call {

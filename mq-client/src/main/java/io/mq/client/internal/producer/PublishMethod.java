@@ -1,9 +1,9 @@
 package io.mq.client.internal.producer;
 
+import io.mq.proto.PublishStreamResponse;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.MethodDescriptor.Marshaller;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
-import io.mq.proto.PublishStreamResponse;
 import java.io.InputStream;
 
 /**

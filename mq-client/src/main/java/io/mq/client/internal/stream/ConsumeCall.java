@@ -1,9 +1,5 @@
 package io.mq.client.internal.stream;
 
-import io.mq.shaded.io.grpc.ClientCall;
-import io.mq.shaded.io.grpc.Metadata;
-import io.mq.shaded.io.grpc.MethodDescriptor;
-import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import io.mq.client.internal.connection.Connection;
@@ -16,6 +12,10 @@ import io.mq.proto.Credit;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
 import io.mq.proto.Settlements;
+import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.Metadata;
+import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.io.grpc.Status;
 
 /** A single {@code Consume} or {@code Join} gRPC call. Confined to the event loop. */
 public final class ConsumeCall extends ClientCall.Listener<Event> implements ReconnectingStream.Call {

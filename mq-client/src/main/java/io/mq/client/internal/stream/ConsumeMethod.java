@@ -1,13 +1,13 @@
 package io.mq.client.internal.stream;
 
 import com.google.protobuf.CodedInputStream;
+import io.mq.batch.InvalidBatchException;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
 import io.mq.shaded.io.grpc.KnownLength;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.MethodDescriptor.Marshaller;
 import io.mq.shaded.io.grpc.Status;
-import io.mq.batch.InvalidBatchException;
-import io.mq.proto.ConsumeRequest;
-import io.mq.proto.ConsumeResponse;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.io.EOFException;
 import java.io.IOException;

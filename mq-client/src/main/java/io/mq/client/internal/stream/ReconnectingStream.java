@@ -1,6 +1,5 @@
 package io.mq.client.internal.stream;
 
-import io.mq.shaded.io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
@@ -10,6 +9,7 @@ import io.mq.client.internal.connection.Route;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Reasons;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

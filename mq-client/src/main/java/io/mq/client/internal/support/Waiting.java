@@ -1,7 +1,7 @@
 package io.mq.client.internal.support;
 
-import io.mq.shaded.io.grpc.Status;
 import io.mq.client.MqException;
+import io.mq.shaded.io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

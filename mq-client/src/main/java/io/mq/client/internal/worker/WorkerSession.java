@@ -79,7 +79,10 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         this.stream = new ReconnectingStream<>(connection, this);
         this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
         this.threads = new ListenerThreads(
-                listener, config.concurrency(), connection.callbacks(), () -> connection.loop().later(this::advance));
+                listener,
+                config.concurrency(),
+                connection.callbacks(),
+                () -> connection.loop().later(this::advance));
         this.reports = new SettlementReports(settlements, connection.callbacks());
         this.leases = new HeldLeases(connection, threads, reports, this::advance);
         this.consumerId = config.consumerId().orElse("");
