@@ -99,6 +99,12 @@ public final class MethodPermissions {
                 "SkipMessages",
                 "EditMessage",
                 "Redrive",
+                "Transact",
+                "AbortTransaction",
+                "PrepareTransaction",
+                "DecideTransaction",
+                "ListTransactions",
+                "ForgetTransaction",
                 "CancelScheduled");
     }
 
