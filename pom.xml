@@ -22,6 +22,8 @@
     <module>mq-batch</module>
     <module>mq-client-grpc</module>
     <module>mq-client</module>
+    <module>mq-jms</module>
+    <module>mq-ra</module>
     <module>mq-cli</module>
     <module>mq-core</module>
     <module>mq-cluster</module>
@@ -33,6 +35,7 @@
     <module>mq-server</module>
     <module>mq-testkit</module>
     <module>mq-system-tests</module>
+    <module>mq-bench-artemis</module>
     <module>mq-bench-kafka</module>
     <module>mq-bench</module>
     <module>mq-dist</module>
@@ -435,6 +438,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-ear-plugin</artifactId>
           <version>3.3.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
+      <artifactId>mq-jms</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
       <artifactId>mq-proto</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -51,6 +56,19 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <version>2.25.2</version>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-bench-artemis</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>

@@ -171,6 +171,18 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- The tests of mq-jms and mq-ra use this module's test broker. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Lists the jars that an application gets, for ClientSizeIT. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

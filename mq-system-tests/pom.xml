@@ -53,6 +53,18 @@
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
+      <artifactId>mq-jms</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- Makes Maven build the resource adapter first. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-ra</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
       <artifactId>mq-proto</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -346,6 +358,7 @@
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
             <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>
             <mq.system.ear>${mq.ear}</mq.system.ear>
+            <mq.system.rar>${project.basedir}/../mq-ra/target/mq-ra.rar</mq.system.rar>
             <mq.system.war>${project.basedir}/../mq-war/target/mq.war</mq.system.war>
             <mq.system.stock-servers>${stock.directory}</mq.system.stock-servers>
           </systemPropertyVariables>

@@ -71,6 +71,8 @@
   <target name="deployables" depends="empty">
     <copy tofile="${dist}/mq-${project.version}.ear" file="../mq-ear/target/mq.ear"/>
     <copy tofile="${dist}/mq-${project.version}.war" file="../mq-war/target/mq.war"/>
+    <copy tofile="${dist}/mq-ra-${project.version}.rar" file="../mq-ra/target/mq-ra.rar"/>
+    <copy tofile="${dist}/mq-jms-${project.version}-all.jar" file="../mq-jms/target/mq-jms-all.jar"/>
   </target>
 
   <target name="debian-files" depends="programs, manual" if="has.dpkg">
@@ -136,6 +138,7 @@
     <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../pom.xml"/>
     <artifact id="mq-client"/>
     <artifact id="mq-client-grpc" sources="src/main/resources" javadoc="false"/>
+    <artifact id="mq-jms"/>
     <artifact id="mq-batch"/>
     <artifact id="mq-proto" module="proto" sources="target/generated-sources/protobuf" javadoc="false"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
