@@ -35,6 +35,7 @@ import io.mq.grpc.service.LeaderWatches;
 import io.mq.grpc.service.LongLivedCalls;
 import io.mq.grpc.service.MessageQueueService;
 import io.mq.grpc.service.QueueCalls;
+import io.mq.grpc.service.TransactionCalls;
 import io.mq.grpc.service.UnaryResponder;
 import io.mq.grpc.transport.ConnectionLimit;
 import io.mq.grpc.transport.Decompressors;
@@ -149,8 +150,10 @@ public final class GrpcServer implements Closeable {
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops, outboundFlows);
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
+            ServerServiceDefinition basic = new TransactionCalls(auth, responses)
+                    .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService());
             ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses)
-                    .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService())));
+                    .in(basic)));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))

@@ -16,6 +16,7 @@ import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -69,6 +70,7 @@ public final class Broker implements Closeable {
     private final Groups groups;
     private final Consumers consumers;
     private final Queues queues;
+    private final TransactionOperations transactions;
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
     private final Shredder shredder;
@@ -96,6 +98,7 @@ public final class Broker implements Closeable {
             Groups groups,
             Consumers consumers,
             Queues queues,
+            TransactionOperations transactions,
             BrokerStatus status,
             AccessEntries accessEntries,
             Shredder shredder,
@@ -118,6 +121,7 @@ public final class Broker implements Closeable {
         this.groups = groups;
         this.consumers = consumers;
         this.queues = queues;
+        this.transactions = transactions;
         this.status = status;
         this.accessEntries = accessEntries;
         this.shredder = shredder;
@@ -186,6 +190,10 @@ public final class Broker implements Closeable {
 
     public Queues queues() {
         return queues;
+    }
+
+    public TransactionOperations transactions() {
+        return transactions;
     }
 
     /** Returns whether the group is a queue group, according to this node's possibly stale state. */

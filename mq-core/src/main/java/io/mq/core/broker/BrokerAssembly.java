@@ -40,6 +40,7 @@ import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -466,6 +467,7 @@ final class BrokerAssembly {
                         status::nodeId,
                         platform.clock()),
                 queues,
+                new TransactionOperations(),
                 status,
                 new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, encryption, keyring),

@@ -15,6 +15,11 @@ public final class Failures {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
+    /** Returns whether a failure, which may be null, is a {@link BrokerException} with the given reason. */
+    public static boolean hasReason(Throwable failure, Reason reason) {
+        return cause(failure) instanceof BrokerException refusal && refusal.reason() == reason;
+    }
+
     /**
      * Returns the {@link BrokerException} behind a failure. Any other exception is wrapped as {@link Reason#INTERNAL}.
      *

@@ -158,6 +158,10 @@ public final class Session {
         return new QueueSession(this, broker);
     }
 
+    public TransactionSession transactions() {
+        return new TransactionSession(this, broker.transactions());
+    }
+
     public WatchSession watch() {
         return new WatchSession(this, broker);
     }
@@ -251,7 +255,7 @@ public final class Session {
         }
     }
 
-    private void published(int messages, long bytes) {
+    void published(int messages, long bytes) {
         if (account != null) {
             account.published().add(messages, bytes, authorizer.quota());
         }
@@ -437,7 +441,7 @@ public final class Session {
      * Checks that the caller may commit offsets. This needs {@code consume} on the topic as well as on the group,
      * because a commit in a queue group acknowledges a message.
      */
-    private void requireCommitter(String group, String topic) {
+    void requireCommitter(String group, String topic) {
         authorizer.require(Operation.CONSUME, Kind.GROUP, group);
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         groupAccess().requireFilterCovers(group, topic);

@@ -44,6 +44,8 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPrepareTransactionMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getDecideTransactionMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName());
 
     private record Ends(SocketAddress local, SocketAddress remote) {}

@@ -34,6 +34,12 @@ public final class Routing extends HandlerRegistry {
             MessageQueueServiceGrpc.getSkipMessagesMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getEditMessageMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getTransactMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getAbortTransactionMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPrepareTransactionMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getDecideTransactionMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getListTransactionsMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getForgetTransactionMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
     private final Router router;

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Queues large Publish and PublishBatch calls until the journal has memory for them. Without this queue, a node with a
+ * Queues large publishes and transactions until the journal has memory for them. Without this queue, a node with a
  * small heap would reject publishes as soon as three 8 MiB messages arrive together. Like publish streams, these calls
  * may use half of the journal's memory budget.
  *
@@ -41,6 +41,8 @@ public final class LargePublishes {
 
     private static final Set<String> METHODS = Set.of(
             MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getTransactMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getPrepareTransactionMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName());
 
     /**

@@ -1,6 +1,8 @@
 package io.mq.grpc.wire;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Operation;
 import io.mq.proto.AckMode;
@@ -15,6 +17,9 @@ import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SubscribeRequest;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionOffset;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -26,8 +31,9 @@ import java.util.OptionalInt;
  * @param topics the topics that the serving node must know before the call starts
  * @param wantsMessages whether this is a Subscribe call or a Consume call in log mode
  * @param shard the shard to read from, if the call reads only one shard
+ * @param needsLeader false if every node that accepts publishes can serve the call
  */
-public record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard) {
+public record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard, boolean needsLeader) {
 
     /**
      * The address of a malformed request. The choice of node does not matter, because every node rejects the request.
@@ -63,6 +69,11 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
             MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
             bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
 
+    private static final String TRANSACT = MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
+
+    /** The address of a transaction that needs no group coordinator. */
+    private static final RequestAddress MESSAGES = new RequestAddress("", List.of(), false, OptionalInt.empty(), false);
+
     private interface Reading {
         RequestAddress of(byte[] request) throws InvalidProtocolBufferException;
     }
@@ -80,11 +91,11 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
     }
 
     private static RequestAddress of(String group, List<String> topics) {
-        return new RequestAddress(group, topics, false, OptionalInt.empty());
+        return new RequestAddress(group, topics, false, OptionalInt.empty(), true);
     }
 
     private RequestAddress wantingMessages(OptionalInt ofShard) {
-        return new RequestAddress(group, topics, true, ofShard);
+        return new RequestAddress(group, topics, true, ofShard, true);
     }
 
     /** Returns the key that selects the coordinator: the group's name, or the first topic if there is no group. */
@@ -103,6 +114,9 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
     }
 
     public Operation operation() {
+        if (!needsLeader) {
+            return Operation.MESSAGES;
+        }
         if (shard.isPresent()) {
             return new Operation.ShardRead(shard.getAsInt());
         }
@@ -113,15 +127,34 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
 
     /** Returns whether calls of this method are routed by their first request. */
     public static boolean isRoutedByRequest(String method) {
-        return BY_METHOD.containsKey(method);
+        return BY_METHOD.containsKey(method) || method.equals(TRANSACT);
     }
 
     public static RequestAddress of(String method, byte[] request) {
         try {
-            return BY_METHOD.get(method).of(request);
-        } catch (InvalidProtocolBufferException e) {
+            return method.equals(TRANSACT) ? ofTransaction(request) : BY_METHOD.get(method).of(request);
+        } catch (IOException e) {
             return ANYWHERE;
         }
+    }
+
+    /**
+     * Only a group's coordinator can tell whether an offset without a generation would undo a seek. Skips the
+     * transaction's other fields, which may be large.
+     */
+    private static RequestAddress ofTransaction(byte[] request) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(request);
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            if (WireFormat.getTagFieldNumber(tag) != TransactRequest.OFFSETS_FIELD_NUMBER) {
+                in.skipField(tag);
+                continue;
+            }
+            TransactionOffset offset = TransactionOffset.parseFrom(in.readBytes());
+            if (!offset.hasGeneration()) {
+                return ofGroup(offset.getConsumerGroup());
+            }
+        }
+        return MESSAGES;
     }
 
     /** Returns whether the first request of a {@code Consume} call selects queue mode. */

@@ -1,0 +1,69 @@
+package io.mq.core.broker.transaction;
+
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Due;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * A whole transaction, as a client sends it.
+ *
+ * @param id empty if the client does not need to resolve a lost response
+ */
+public record TransactionRequest(
+        Optional<RequestId> id, List<Publish> publishes, List<Acks> acks, List<Offset> offsets) {
+
+    /** Bounds the time for which one transaction occupies the thread that applies commands. */
+    private static final int ENTRIES_MAX = 1000;
+
+    /** The most plain messages, and the most acks. Both take far more heap than their size in the request. */
+    private static final int MESSAGES_MAX = 10_000;
+
+    public TransactionRequest {
+        requireAtMost("publishes", publishes.size(), ENTRIES_MAX);
+        requireAtMost("acks", acks.size(), ENTRIES_MAX);
+        requireAtMost("offsets", offsets.size(), ENTRIES_MAX);
+        requireAtMost("messages", publishes.stream().mapToInt(each -> each.records.size()).sum(), MESSAGES_MAX);
+        requireAtMost("tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
+    }
+
+    private static void requireAtMost(String field, int count, int max) {
+        if (count > max) {
+            throw Bounds.invalid(field, "may have at most %d entries in one transaction, found %d; commit more often".formatted(max, count));
+        }
+    }
+
+    /**
+     * Either plain messages or an encoded batch.
+     *
+     * @param partition empty to choose by key or round-robin
+     */
+    public record Publish(String topic, OptionalInt partition, List<Record> records, Optional<RecordBatch> batch, Due due) {
+
+        public Publish {
+            if (records.isEmpty() == batch.isEmpty()) {
+                throw Bounds.invalid("publishes", "must each have either messages or a batch");
+            }
+            if (batch.isPresent() && batch.get().producerId() != 0) {
+                throw Bounds.invalid("batch", "must have no producer_id in a transaction: the transaction's id prevents duplicates");
+            }
+        }
+
+        public int count() {
+            return batch.map(RecordBatch::count).orElse(records.size());
+        }
+
+        public long sizeInBytes() {
+            return batch.isPresent() ? batch.get().sizeInBytes() : records.stream().mapToLong(Record::sizeInBytes).sum();
+        }
+    }
+
+    public record Acks(String topic, String group, List<String> tokens) {}
+
+    /** @param generation the generation of the consumer's assignment; empty for a consumer that knows none */
+    public record Offset(String topic, String group, int partition, long offset, OptionalLong generation, String metadata) {}
+}

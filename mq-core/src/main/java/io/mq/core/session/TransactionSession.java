@@ -1,0 +1,121 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionDescription;
+import io.mq.core.broker.transaction.TransactionOperations;
+import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.broker.transaction.TransactionResult;
+import io.mq.core.broker.transaction.TransactionState;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * One caller's access to {@link TransactionOperations}. Each part of a transaction needs the permissions that it needs
+ * on its own. A prepared transaction belongs to the user who prepared it; other users need {@code alter} on the cluster.
+ */
+public final class TransactionSession {
+
+    private final Session session;
+    private final Authorizer authorizer;
+    private final TransactionOperations transactions;
+
+    TransactionSession(Session session, TransactionOperations transactions) {
+        this.session = session;
+        this.authorizer = session.authorizer();
+        this.transactions = transactions;
+    }
+
+    public CompletableFuture<TransactionResult> transact(TransactionRequest request) {
+        admit(request);
+        return transactions.transact(user(), request);
+    }
+
+    public CompletableFuture<Void> prepare(String xid, TransactionRequest request) {
+        admit(request);
+        return transactions.prepare(user(), xid, request);
+    }
+
+    private void admit(TransactionRequest request) {
+        request.publishes().forEach(publish -> authorizer.require(Operation.PUBLISH, Kind.TOPIC, publish.topic()));
+        for (TransactionRequest.Acks acks : request.acks()) {
+            authorizer.require(Operation.CONSUME, Kind.TOPIC, acks.topic());
+            authorizer.require(Operation.CONSUME, Kind.GROUP, acks.group());
+        }
+        request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
+        if (!request.publishes().isEmpty()) {
+            session.requirePublishQuota();
+            request.publishes().forEach(publish -> session.published(publish.count(), publish.sizeInBytes()));
+        }
+    }
+
+    /** Needs no permission, so that a caller who has just lost one can still learn the outcome. */
+    public CompletableFuture<TransactionState> abort(RequestId id) {
+        return transactions.abort(user(), id);
+    }
+
+    /** Applies the transaction manager's decision. */
+    public CompletableFuture<TransactionState> decide(String xid, boolean isCommit) {
+        String user = user();
+        return transactions.decide(xid, isCommit, false, owner -> {
+            if (!owner.equals(user)) {
+                requireOperator();
+                // The audit log records that the decision was accepted, not how it ended.
+                var unused = audited(isCommit ? "commit" : "rollback", xid, () -> CompletableFuture.completedFuture(null));
+            }
+        });
+    }
+
+    /** Rolls back a transaction whose prepare may still be on its way. */
+    public CompletableFuture<TransactionState> rollBack(String xid, RequestId prepare) {
+        return abort(prepare)
+ // A higher sequence number fences the prepare just as an abort does.
+ .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_SUPERSEDED, failure)).thenCompose(fenced -> decide(xid, false)).exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_NOT_FOUND, failure)); }
+
+private static CompletableFuture<TransactionState> rolledBackIf(Reason harmless, Throwable failure) {
+return Failures.hasReason(failure, harmless) ? CompletableFuture.completedFuture(TransactionState.ROLLED_BACK) : CompletableFuture.failedFuture(failure); }
+
+    /** Decides in place of the transaction manager. The outcome is reported as heuristic until it is forgotten. */
+    public CompletableFuture<TransactionState> force(String xid, boolean isCommit) {
+        requireOperator();
+        return audited(isCommit ? "force-commit" : "force-rollback", xid, () -> transactions.decide(xid, isCommit, true, owner -> {}));
+    }
+
+    public CompletableFuture<Void> forget(String xid) {
+        String user = user();
+        return audited("forget", xid, () -> transactions.forget(xid, owner -> {
+            if (!owner.equals(user)) {
+                requireOperator();
+            }
+        }));
+    }
+
+    /**
+     * Lists the prepared and heuristically completed transactions, sorted by xid.
+     *
+     * @param isForAllUsers whether to include other users' transactions, if the caller may decide them
+     */
+    public CompletableFuture<List<TransactionDescription>> list(boolean isForAllUsers) {
+        String user = user();
+        boolean seesAll = isForAllUsers && authorizer.allows(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        return transactions.list(owner -> seesAll || owner.equals(user), topic -> authorizer.sees(Kind.TOPIC, topic));
+    }
+
+    private String user() {
+        authorizer.requireUser();
+        return authorizer.caller().name();
+    }
+
+    private void requireOperator() {
+        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    private <T> CompletableFuture<T> audited(String action, String xid, Supplier<CompletableFuture<T>> change) {
+        return session.trail().change(user(), action, "transaction " + xid, change);
+    }
+}
