@@ -47,6 +47,15 @@ public final class Message {
     }
 
     /**
+     * Wraps a complete record, which avoids one copy of the header list per header.
+     *
+     * @hidden for internal use only
+     */
+    public static Message of(Record record) {
+        return new Message(record, ANY_PARTITION);
+    }
+
+    /**
      * Returns a copy with this key. Messages with equal keys go to the same partition and stay in order. An empty key
      * differs from no key.
      */

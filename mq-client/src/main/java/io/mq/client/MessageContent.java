@@ -9,20 +9,28 @@ import java.util.Optional;
 /** The payload, key and headers of a message in a queue group. Immutable. */
 public sealed class MessageContent permits LeasedMessage {
 
+    private final String messageId;
     private final ByteString payload;
     private final Optional<ByteString> key;
     private final Map<String, String> headers;
 
     MessageContent(io.mq.proto.Message proto) {
+        this.messageId = proto.getMessageId();
         this.payload = proto.getPayload();
         this.key = Fields.optional(proto.hasKey(), proto.getKey());
         this.headers = proto.getHeadersMap();
     }
 
     MessageContent(io.mq.proto.Record proto) {
+        this.messageId = "";
         this.payload = proto.getPayload();
         this.key = Fields.optional(proto.hasKey(), proto.getKey());
         this.headers = proto.getHeadersMap();
+    }
+
+    /** Returns the id that the broker gave the message. It is empty for the original of an edited message. */
+    public String messageId() {
+        return messageId;
     }
 
     /** Returns a read-only view of the payload. */
