@@ -1,0 +1,9 @@
+package io.mq.jms.internal.spi;
+
+import jakarta.jms.JMSException;
+
+/** Implemented by every session of this provider. */
+public interface SessionExtras {
+    /** Acknowledges all messages that the session has delivered. Has an effect only with {@code CLIENT_ACKNOWLEDGE}. */
+    void acknowledge() throws JMSException;
+}
