@@ -10,6 +10,8 @@ import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.SettleCommand;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
@@ -228,6 +230,26 @@ public final class Backlog {
         next = offset;
     }
 
+    // --- transactions ---
+
+    public synchronized boolean accepts(Ack ack) {
+        return transitions.accepts(ack);
+    }
+
+    /** Holds messages for a transaction. All acks must be {@linkplain #accepts(Ack) acceptable}. */
+    public synchronized void prepare(AckPart acks, long now) {
+        acks.messages().forEach(ack -> transitions.prepare(ack, now));
+    }
+
+    /** Completes messages that are prepared, or whose acks are {@linkplain #accepts(Ack) acceptable}. */
+    public synchronized void commit(AckPart acks) {
+        acks.messages().forEach(ack -> transitions.commit(ack, acks.retries()));
+    }
+
+    public synchronized void rollBack(AckPart acks, long now) {
+        acks.messages().forEach(ack -> transitions.rollBack(ack, now, acks.retries()));
+    }
+
     // --- retention ---
 
     /**
@@ -298,7 +320,7 @@ public final class Backlog {
                 || switch (slot.status) {
                     case READY -> slot.attempts > 0;
                     case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
-                    case LEASED, DELAYED, PARKED, DEAD_LETTER_PENDING -> true;
+                    case LEASED, DELAYED, PARKED, DEAD_LETTER_PENDING, PREPARED -> true;
                     case DEAD_LETTERED -> false;
                 };
     }

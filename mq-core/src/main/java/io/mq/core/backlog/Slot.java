@@ -42,7 +42,7 @@ final class Slot {
 
     Status status = Status.BLOCKED;
 
-    /** The end of the lease or delay, or the time when the message was parked or became dead. */
+    /** The end of the lease or delay, or the time when the message was parked, was prepared or became dead. */
     long time;
 
     /** The current lease, or null. An expired lease stays here, so that a late ack can still be accepted. */
@@ -69,6 +69,10 @@ final class Slot {
         return compactAttributes == null ? Expiry.NEVER : compactAttributes.expiresAt();
     }
 
+    boolean hasLease(long leaseId) {
+        return hold != null && hold.lease.id() == leaseId;
+    }
+
     boolean isSelected() {
         return compactAttributes != null && compactAttributes.common.isSelected();
     }
@@ -79,7 +83,7 @@ final class Slot {
             case LEASED -> time;
             case DELAYED -> Math.min(time, expiresAt());
             case READY, BLOCKED -> expiresAt();
-            case PARKED, DEAD_LETTER_PENDING, DEAD_LETTERED -> Expiry.NEVER;
+            case PARKED, DEAD_LETTER_PENDING, DEAD_LETTERED, PREPARED -> Expiry.NEVER;
         };
     }
 

@@ -11,7 +11,12 @@ public enum Status {
     PARKED(DeliveryState.PARKED),
     /** Dead, but not yet copied to the dead-letter topic. */
     DEAD_LETTER_PENDING(DeliveryState.DEAD),
-    DEAD_LETTERED(DeliveryState.DEAD);
+    DEAD_LETTERED(DeliveryState.DEAD),
+    /**
+     * Acknowledged by a prepared transaction. Until the decision, the message is never due, blocks its key, does not
+     * count against its consumer's prefetch, and accepts no settlement.
+     */
+    PREPARED(DeliveryState.PREPARED);
 
     private final DeliveryState deliveryState;
 

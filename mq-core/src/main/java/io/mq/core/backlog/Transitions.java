@@ -4,6 +4,8 @@ import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
+import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.TransactionParts.Ack;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import java.time.Duration;
@@ -89,7 +91,10 @@ final class Transitions {
      * until the message is leased again. This avoids repeating work that finished late.
      */
     private static boolean applies(MessageSettlement settlement, Slot slot) {
-        boolean isNewest = slot.hold != null && slot.hold.lease().id() == settlement.leaseId();
+        if (slot.status == Status.PREPARED) {
+            return false;
+        }
+        boolean isNewest = slot.hasLease(settlement.leaseId());
         return switch (settlement.action()) {
             case ACK -> isNewest;
             case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
@@ -103,10 +108,7 @@ final class Transitions {
 
     private DeliveryState apply(MessageSettlement settlement, Slot slot, long now, RetryPolicy retries) {
         return switch (settlement.action()) {
-            case ACK, COMMIT -> {
-                circuitBreaker.succeeded(slot, retries);
-                yield end(slot, DeliveryState.DONE);
-            }
+            case ACK, COMMIT -> complete(slot, retries);
             case RELEASE -> release(slot);
             case NACK -> nack(settlement, slot, now, retries);
             case REJECT -> {
@@ -130,6 +132,35 @@ final class Transitions {
             case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : release(slot);
             case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
+    }
+
+    private DeliveryState complete(Slot slot, RetryPolicy retries) {
+        circuitBreaker.succeeded(slot, retries);
+        return end(slot, DeliveryState.DONE);
+    }
+
+    boolean accepts(Ack ack) {
+        return slotOf(ack).filter(slot -> slot.status != Status.PREPARED).isPresent();
+    }
+
+    void prepare(Ack ack, long now) {
+        slotOf(ack).ifPresent(slot -> order.move(slot, Status.PREPARED, now));
+    }
+
+    void commit(Ack ack, RetryPolicy retries) {
+        slotOf(ack).ifPresent(slot -> complete(slot, retries));
+    }
+
+    /** Nacks a prepared message. There is no backoff, because its jitter would reorder the transaction's messages. */
+    void rollBack(Ack ack, long now, RetryPolicy retries) {
+        MessageSettlement nack = new MessageSettlement(
+                ack.offset(), ack.leaseId(), SettlementAction.NACK, Optional.of(Duration.ZERO), "");
+        slotOf(ack).ifPresent(slot -> nack(nack, slot, now, retries));
+    }
+
+    /** Returns the message if the ack names its newest lease. A prepared message keeps that lease. */
+    private Optional<Slot> slotOf(Ack ack) {
+        return Optional.ofNullable(slots.find(ack.offset())).filter(slot -> slot.hasLease(ack.leaseId()));
     }
 
     private DeliveryState nack(MessageSettlement settlement, Slot slot, long now, RetryPolicy retries) {

@@ -75,7 +75,15 @@ public enum CommandType {
     RESUME_RETENTION(
             85, FeatureLevels.RELEASE_0_4, ResumeRetentionCommand.class, packed(in -> new ResumeRetentionCommand())),
     ADD_TIERED_SEGMENT(
-            80, FeatureLevels.RELEASE_0_4, AddTieredSegmentCommand.class, packed(AddTieredSegmentCommand::unpack));
+            80, FeatureLevels.RELEASE_0_4, AddTieredSegmentCommand.class, packed(AddTieredSegmentCommand::unpack)),
+
+    TRANSACT(90, FeatureLevels.RELEASE_0_4, TransactCommand.class, packed(TransactCommand::unpack)),
+    PREPARE(91, FeatureLevels.RELEASE_0_4, PrepareCommand.class, packed(PrepareCommand::unpack)),
+    DECIDE(92, FeatureLevels.RELEASE_0_4, DecideCommand.class, packed(DecideCommand::unpack)),
+    ABORT(93, FeatureLevels.RELEASE_0_4, AbortCommand.class, packed(AbortCommand::unpack)),
+    FORGET_TRANSACTION(94, FeatureLevels.RELEASE_0_4, ForgetTransactionCommand.class, packed(ForgetTransactionCommand::unpack)),
+    EXPIRE_TRANSACTORS(95, FeatureLevels.RELEASE_0_4, ExpireTransactorsCommand.class, packed(ExpireTransactorsCommand::unpack)),
+    ENCRYPT_PREPARED(96, FeatureLevels.RELEASE_0_4, EncryptPreparedCommand.class, packed(EncryptPreparedCommand::unpack));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

@@ -18,7 +18,9 @@ public enum DeliveryState {
     /** Skipped by a seek, by the group's start position, or by an operator. */
     SKIPPED,
     /** Deleted by retention before it was delivered. */
-    REMOVED;
+    REMOVED,
+    /** Acknowledged by a prepared transaction, and held until that transaction is decided. */
+    PREPARED;
 
     @Override
     public String toString() {

@@ -164,7 +164,7 @@ final class Explainer {
                     case REMOVED ->
                         "Retention deleted the message before the group consumed it. To prevent this, increase the retention or, for queue groups, set the topic's keep_unsettled.";
                     case DEAD -> "The message is dead, and its dead letter is no longer retained.";
-                    case READY, LEASED, DELAYED, BLOCKED, PARKED ->
+                    case READY, LEASED, DELAYED, BLOCKED, PARKED, PREPARED ->
                         throw new IllegalArgumentException(end + " is not a final state");
                 });
     }
@@ -184,7 +184,7 @@ final class Explainer {
                 item.attempts(),
                 item.lease().filter(lease -> status == Status.LEASED).map(Lease::consumerId),
                 time.filter(until -> status == Status.LEASED || status == Status.DELAYED),
-                time.filter(since -> status.isParkedOrDead()),
+                time.filter(since -> status.isParkedOrDead() || status == Status.PREPARED),
                 item.behind(),
                 item.attributes().cause(),
                 reason,
@@ -220,6 +220,9 @@ final class Explainer {
             case PARKED ->
                 "The message has been parked since %s: %s. Later messages with its key are blocked until it is freed, redriven or skipped."
                         .formatted(time, failure(item));
+            case PREPARED ->
+                "'%s' acknowledged the message in %s, which has been prepared since %s. A commit completes the message, and a rollback redelivers it. See 'mq transaction list'."
+                        .formatted(item.lease().orElseThrow().consumerId(), holder(backlog, item), time);
             case DEAD_LETTER_PENDING, DEAD_LETTERED ->
                 "The message has been dead since %s: %s. It %s '%s%s', and a redrive delivers it to the group again."
                         .formatted(
@@ -229,6 +232,15 @@ final class Explainer {
                                 topic.name(),
                                 Names.DEAD_LETTER_SUFFIX);
         };
+    }
+
+    private String holder(Backlog backlog, Item item) {
+        return context.state()
+                .transactionHolding(backlog.id(), item.offset())
+                .map(row -> row.header().xid())
+                .filter(xid -> !xid.isEmpty())
+                .map("transaction '%s'"::formatted)
+                .orElse("a transaction");
     }
 
     private static String failure(Item item) {

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.command.TransactionResult;
 import io.mq.core.command.AdvanceLogStartCommand.Advanced;
 import io.mq.core.command.AppendCommand.Appended;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -81,6 +82,9 @@ public final class AppliedChecksum implements StatePart {
             resultsHash = mix(resultsHash, appended.baseOffset());
         } else if (result instanceof Granted granted) {
             resultsHash = mix(mix(resultsHash, granted.offset()), granted.attempt());
+        } else if (result instanceof TransactionResult transaction) {
+            addResult(transaction.status());
+            transaction.batches().forEach(batch -> addResult(batch.baseOffset()));
         } else if (result instanceof List<?> list) {
             resultsHash = mix(resultsHash, list.size());
             list.forEach(this::addResult);

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.function.Consumer;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.backlog.Item;
@@ -7,6 +8,8 @@ import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.SettleCommand;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
@@ -130,10 +133,49 @@ public final class Backlogs implements StatePart, LogUser {
                         Map.of("consumer_group", queue.group())));
         add(backlog);
         R answer = change.apply(backlog);
-        offsets.updateQueueOffset(
-                queue, backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
-        changed(backlog);
+        settled(backlog, now);
         return answer;
+    }
+
+    private void settled(Backlog backlog, long now) {
+        offsets.updateQueueOffset(
+                backlog.id(), backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
+        changed(backlog);
+    }
+
+    /** Throws a {@link BrokerException} with {@link Reason#LEASE_LOST} unless all the acks would be accepted. */
+    void requireLeased(AckPart acks) {
+        QueueId queue = acks.queue();
+        logs.require(queue.partition());
+        Backlog backlog = byId.get(queue);
+        for (Ack ack : acks.messages()) {
+            if (backlog == null || !backlog.accepts(ack)) {
+                throw BrokerException.of(
+                        Reason.LEASE_LOST,
+                        "offset %d of partition %d is already settled, or its lease has ended, so the transaction was rolled back; renew leases until the commit"
+                                .formatted(ack.offset(), queue.partition().partition()),
+                        Map.of("consumer_group", queue.group(), "offset", Long.toString(ack.offset())));
+            }
+        }
+    }
+
+    void prepare(AckPart acks, long now) {
+        changeIfStored(acks.queue(), now, backlog -> backlog.prepare(acks, now));
+    }
+
+    void commit(AckPart acks, long now) {
+        changeIfStored(acks.queue(), now, backlog -> backlog.commit(acks));
+    }
+
+    void rollBack(AckPart acks, long now) {
+        changeIfStored(acks.queue(), now, backlog -> backlog.rollBack(acks, now));
+    }
+
+    private void changeIfStored(QueueId queue, long now, Consumer<Backlog> change) {
+        findStored(queue).ifPresent(backlog -> {
+            change.accept(backlog);
+            settled(backlog, now);
+        });
     }
 
     private void changed(Backlog backlog) {

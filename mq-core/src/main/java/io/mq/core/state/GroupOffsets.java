@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.stream.Collectors;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
@@ -41,6 +42,7 @@ public final class GroupOffsets implements StatePart {
 
     private final Logs logs;
     private final GroupRecords records;
+    private final Transactions transactions;
     private final Supplier<Backlogs> backlogs;
     private final Supplier<StateListener> listener;
 
@@ -52,10 +54,11 @@ public final class GroupOffsets implements StatePart {
 
     private final AtomicLong heapBytes = new AtomicLong();
 
-    GroupOffsets(Logs logs, GroupRecords records, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) {
+    GroupOffsets(Logs logs, GroupRecords records, Transactions transactions, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) {
         this.backlogs = backlogs;
         this.logs = logs;
         this.records = records;
+        this.transactions = transactions;
         this.listener = listener;
     }
 
@@ -118,6 +121,7 @@ public final class GroupOffsets implements StatePart {
 
     private Long assign(AssignPartitionCommand command) {
         SegmentLog log = logs.require(command.partition());
+        transactions.requireNoPreparedOffset(command.group(), command.partition());
         GroupOffset.Key key = new GroupOffset.Key(command.group(), command.partition());
         if (find(command.group(), command.partition()).isEmpty()) {
             // A missing offset means that the group was deleted after this command was submitted. A generation cannot
@@ -130,10 +134,19 @@ public final class GroupOffsets implements StatePart {
     }
 
     private Committed commit(CommitOffsetCommand command) {
+        requireCommittable(command);
+        return commitChecked(command);
+    }
+
+    void requireCommittable(CommitOffsetCommand command) {
         requireInRange(command.partition(), command.offset());
         command.generation()
                 .ifPresent(generation -> generations.requireLatest(
                         new GroupOffset.Key(command.group(), command.partition()), generation));
+    }
+
+    /** Applies a commit that has passed {@link #requireCommittable}. */
+    Committed commitChecked(CommitOffsetCommand command) {
         Optional<GroupOffset> present = find(command.group(), command.partition());
         if (present.isPresent() && present.get().offset() >= command.offset()) {
             return new Committed(present.get().offset());
@@ -157,6 +170,8 @@ public final class GroupOffsets implements StatePart {
 
     private List<Sought> seek(SeekCommand command) {
         command.targets().forEach(target -> requireInRange(target.partition(), target.offset()));
+        transactions.dropConsumption(
+                command.group(), command.targets().stream().map(Target::partition).collect(Collectors.toSet())::contains);
         List<Sought> sought = new ArrayList<>();
         for (Target target : command.targets()) {
             Optional<GroupOffset> present = find(command.group(), target.partition());
@@ -176,6 +191,7 @@ public final class GroupOffsets implements StatePart {
 
     private Boolean delete(DeleteGroupCommand command) {
         records.delete(command.group());
+        transactions.dropConsumption(command.group(), partition -> true);
         Map<PartitionId, GroupOffset> removed = byGroup.remove(command.group());
         if (removed == null) {
             return false;

@@ -162,6 +162,24 @@ public final class Logs implements StatePart {
         return append(new AppendCommand(log, batch)).baseOffset();
     }
 
+    /**
+     * Appends a transaction's batch, and returns its base offset. The caller must have checked that the partition
+     * exists and that the batch is {@linkplain TopicKeys#requireStorable storable}.
+     */
+    long appendChecked(Topic topic, PartitionId log, RecordBatch batch) throws IOException {
+        if (!byPartition.containsKey(log)) {
+            open(topic, log, LogState.NEW, tier -> {});
+        }
+        return store(log, byPartition.get(log), batch);
+    }
+
+    private long store(PartitionId partition, SegmentLog log, RecordBatch batch) throws IOException {
+        long baseOffset = log.append(batch, LEADER_EPOCH);
+        unrevealed.put(partition, log);
+        changed.put(partition, log);
+        return baseOffset;
+    }
+
     private Appended append(AppendCommand command) throws IOException {
         PartitionId partition = command.partition();
         SegmentLog log = require(partition);
@@ -175,12 +193,10 @@ public final class Logs implements StatePart {
                 return new Appended(duplicate.getAsLong(), true);
             }
         }
-        long baseOffset = log.append(batch, LEADER_EPOCH);
+        long baseOffset = store(partition, log, batch);
         if (hasProducer) {
             producers.stored(partition, batch);
         }
-        unrevealed.put(partition, log);
-        changed.put(partition, log);
         return new Appended(baseOffset, false);
     }
 

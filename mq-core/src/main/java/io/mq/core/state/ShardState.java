@@ -45,6 +45,8 @@ public final class ShardState implements StateMachine {
     private final TopicKeys keys;
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
+    private final Transactions transactions = new Transactions();
+    private final Transactors transactors = new Transactors();
 
     /**
      * The parts of the state, with the catalog first. The catalog is the last part to add a topic and the first to
@@ -60,7 +62,7 @@ public final class ShardState implements StateMachine {
         producers = new ProducerStates(catalog);
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
-        offsets = new GroupOffsets(logs, groups, this::backlogs, () -> listener);
+        offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
         backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
         logs.usedBy(backlogs);
@@ -70,6 +72,8 @@ public final class ShardState implements StateMachine {
                 offsets,
                 backlogs,
                 delayIndexes,
+                transactions,
+                transactors,
                 producers,
                 logs,
                 // Keep these two in this order. At a checkpoint, AppliedChecksum writes its value into FeatureLevel's
@@ -83,6 +87,7 @@ public final class ShardState implements StateMachine {
                 groups,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
+        new TransactionHandlers(this).addTo(handlers);
         handlers.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
         handlers.requireComplete();
     }
@@ -175,6 +180,14 @@ public final class ShardState implements StateMachine {
 
     public DelayIndexes delayIndexes() {
         return delayIndexes;
+    }
+
+    public Transactions transactions() {
+        return transactions;
+    }
+
+    public Transactors transactors() {
+        return transactors;
     }
 
     public ProducerStates producers() {

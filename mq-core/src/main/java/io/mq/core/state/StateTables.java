@@ -22,7 +22,9 @@ public final class StateTables {
             Catalog.LIFETIMES,
             Backlogs.PAGES,
             DelayIndexes.PAGES,
-            Logs.TIERED);
+            Logs.TIERED,
+            Transactions.ROWS,
+            Transactors.LAST);
 
     private StateTables() {}
 }

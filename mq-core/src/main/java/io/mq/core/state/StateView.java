@@ -244,6 +244,13 @@ public final class StateView {
                 .toList();
     }
 
+    /** Returns the prepared transaction that holds a message of a queue. */
+    public Optional<TransactionRow> transactionHolding(QueueId queue, long offset) {
+        return shards.stream()
+                .flatMap(shard -> shard.transactions().findHolder(queue, offset).stream())
+                .findAny();
+    }
+
     /** Returns the total heap usage of all backlogs. */
     public Footprint backlogFootprint() {
         return shards.stream().map(shard -> shard.backlogs().footprint()).reduce(Footprint.NONE, Footprint::plus);

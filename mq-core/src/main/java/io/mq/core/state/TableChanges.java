@@ -22,6 +22,15 @@ final class TableChanges<K, V> {
         removed.add(key);
     }
 
+    /** Takes back the {@link #put} of a row that no checkpoint has, which saves the database a deletion. */
+    void cancelPut(K key) {
+        put.remove(key);
+    }
+
+    boolean isRemoved(K key) {
+        return removed.contains(key);
+    }
+
     /** Records a row's new value, or the row's removal if the value is empty. */
     void set(K key, Optional<V> value) {
         value.ifPresentOrElse(present -> put(key, present), () -> remove(key));

@@ -52,7 +52,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes),
             new PageTable(Backlogs.PAGES),
             new PageTable(DelayIndexes.PAGES),
-            new TieredSegmentTable());
+            new TieredSegmentTable(),
+            new TransactionTable(),
+            new TransactorTable());
 
     private final Path directory;
 

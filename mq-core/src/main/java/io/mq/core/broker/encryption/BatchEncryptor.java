@@ -1,9 +1,14 @@
 package io.mq.core.broker.encryption;
 
+import io.mq.core.command.EncryptPreparedCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicKey;
@@ -17,6 +22,12 @@ import java.util.Optional;
  * <p>Thread-safe. No method blocks on disk I/O.
  */
 public final class BatchEncryptor {
+
+    /**
+     * The most bytes that one command encrypts, unless a single batch is larger. Encryption enlarges each batch, so a
+     * whole transaction might no longer fit into one command.
+     */
+    private static final int PREPARED_CHUNK_BYTES = 256 << 10;
 
     private final Keyring keyring;
 
@@ -44,6 +55,38 @@ public final class BatchEncryptor {
         TopicKey key =
                 shard.state().keys().ofTopic(partition.topicId()).orElseGet(() -> add(shard, partition.topicId()));
         return EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), key.id(), keyring.cipher(key));
+    }
+
+    /** Encrypts the batches of a transaction if it was prepared before the shard began to use encryption. */
+    public CompletableFuture<Void> encryptPrepared(Shard shard, String id) {
+        List<BatchPart> parts = shard.state()
+                .transactions()
+                .find(id)
+                .filter(row -> shard.state().keys().masterKeyId().isPresent())
+                .map(row -> row.parts().batches())
+                .orElse(List.of());
+        // Batches are encrypted in list order, so the plaintext ones are always at the end.
+        int first = (int) parts.stream().takeWhile(part -> part.batch().isEncrypted()).count();
+        if (first == parts.size()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.completedFuture(parts.subList(first, parts.size()))
+                .thenApply(plain -> new EncryptPreparedCommand(id, parts.size(), first, encryptChunk(shard, plain)))
+                .thenCompose(shard.journal()::submit)
+                .thenCompose(isReplaced -> encryptPrepared(shard, id));
+    }
+
+    private List<RecordBatch> encryptChunk(Shard shard, List<BatchPart> plain) {
+        List<RecordBatch> encrypted = new ArrayList<>();
+        long bytes = 0;
+        for (BatchPart part : plain) {
+            bytes += part.batch().sizeInBytes();
+            if (bytes > PREPARED_CHUNK_BYTES && !encrypted.isEmpty()) {
+                break;
+            }
+            encrypted.add(encrypt(shard, part.log(), part.batch()));
+        }
+        return encrypted;
     }
 
     /**

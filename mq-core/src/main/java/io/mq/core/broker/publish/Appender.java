@@ -1,5 +1,10 @@
 package io.mq.core.broker.publish;
 
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.command.TransactionResult;
+import io.mq.core.command.Command;
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.TransactCommand;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -121,6 +126,35 @@ public final class Appender {
                             strongest,
                             appended.isDuplicate(),
                             Optional.empty());
+        });
+    }
+
+    /** Commits a transaction whose batches are {@linkplain #storable storable}, and counts them as published. */
+    public CompletableFuture<TransactionResult> transact(Shard shard, TransactCommand command) {
+        return submitAndCount(shard, command);
+    }
+
+    /**
+     * Decides a prepared transaction, and counts its committed batches as published. If encryption was enabled after
+     * the prepare, first encrypts the batches.
+     */
+    public CompletableFuture<TransactionResult> decide(Shard shard, DecideCommand command) {
+        CompletableFuture<Void> encrypted = command.isCommit()
+                ? encryptor.encryptPrepared(shard, command.id())
+                : CompletableFuture.completedFuture(null);
+        return encrypted.thenCompose(done -> submitAndCount(shard, command));
+    }
+
+    private CompletableFuture<TransactionResult> submitAndCount(Shard shard, Command<TransactionResult> command) {
+        long startNanos = nanoClock.getAsLong();
+        return shard.journal().submit(command).thenApply(result -> {
+            for (TransactionResult.CommittedBatch batch : result.batches()) {
+                shards.state()
+                        .topic(batch.log().topicId())
+                        .ifPresent(topic -> counters.of(topic).published(batch.count(), batch.bytes()));
+                listener.published(batch.count(), batch.bytes(), nanoClock.getAsLong() - startNanos);
+            }
+            return result;
         });
     }
 

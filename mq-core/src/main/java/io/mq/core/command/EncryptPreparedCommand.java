@@ -1,0 +1,28 @@
+package io.mq.core.command;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+import java.util.List;
+
+/**
+ * Replaces consecutive batches of a transaction that was prepared before encryption was enabled with their encrypted
+ * forms. Returns false, and changes nothing, if the transaction no longer has {@code batchCount} batches. Batches are
+ * only ever removed from a transaction, so an equal count means that {@code firstIndex} is still valid.
+ */
+public record EncryptPreparedCommand(String id, int batchCount, int firstIndex, List<RecordBatch> batches) implements PackedCommand<Boolean> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.ENCRYPT_PREPARED;
+    }
+
+    @Override
+    public void pack(Packer out) {
+        out.add(id).add(batchCount).add(firstIndex).addAll(batches, batch -> out.add(batch.bytes()));
+    }
+
+    static EncryptPreparedCommand unpack(Unpacker in) {
+        return new EncryptPreparedCommand(in.nextText(), in.nextInt(), in.nextInt(), in.nextList(in::nextBatch));
+    }
+}

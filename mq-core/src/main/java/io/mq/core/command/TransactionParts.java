@@ -1,0 +1,155 @@
+package io.mq.core.command;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/** The work of a transaction in one shard. The batches are appended in list order. */
+public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List<OffsetPart> offsets) {
+
+    public static final TransactionParts NONE = new TransactionParts(List.of(), List.of(), List.of());
+
+    public TransactionParts {
+        batches = List.copyOf(batches);
+        acks = List.copyOf(acks);
+        offsets = List.copyOf(offsets);
+    }
+
+    /**
+     * A batch to append to a partition, or to schedule in one of its side logs.
+     *
+     * @param dueAt when the messages are due; ignored unless {@code log} is a side log
+     * @param batch encrypted for {@code log} if the shard uses encryption. Its producer fields are ignored, and the
+     *     commit sets its append time.
+     */
+    public record BatchPart(PartitionId log, long dueAt, RecordBatch batch) {
+
+        public BatchPart(PartitionId partition, RecordBatch batch) {
+            this(partition, 0, batch);
+        }
+
+        public BatchPart with(RecordBatch replacement) {
+            return new BatchPart(log, dueAt, replacement);
+        }
+
+        /** Returns a copy with bytes of its own, which can be stamped without changing this part. */
+        public BatchPart copy() {
+            return with(RecordBatch.wrap(
+                    ByteBuffer.allocate(batch.sizeInBytes()).put(batch.bytes()).flip()));
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof BatchPart that
+                    && log.equals(that.log)
+                    && dueAt == that.dueAt
+                    && batch.bytes().equals(that.batch.bytes());
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(log, dueAt, batch.sizeInBytes());
+        }
+    }
+
+    /**
+     * The messages to acknowledge in one queue. They may come in any order, and several may have the same key.
+     *
+     * @param retries the group's retry policy, which a rollback needs
+     */
+    public record AckPart(QueueId queue, RetryPolicy retries, List<Ack> messages) {
+        public AckPart {
+            messages = List.copyOf(messages);
+        }
+    }
+
+    /** The lease token of a message. */
+    public record Ack(long offset, long leaseId) {}
+
+    /** A log group's offset to commit. The fields are those of {@link CommitOffsetCommand}. */
+    public record OffsetPart(
+            String group, PartitionId partition, long offset, String metadata, OptionalLong generation) {
+
+        public OffsetPart {
+            metadata = Packer.asStored(metadata);
+        }
+
+        public CommitOffsetCommand toCommand(long now) {
+            return new CommitOffsetCommand(group, partition, offset, metadata, Instant.ofEpochMilli(now), generation);
+        }
+    }
+
+    public TransactionParts withBatches(List<BatchPart> replacements) {
+        return new TransactionParts(replacements, acks, offsets);
+    }
+
+    /** Returns these parts without those in the matching partitions and their side logs. */
+    public TransactionParts withoutPartitions(Predicate<PartitionId> isDropped) {
+        return withBatches(batches.stream()
+                        .filter(part -> !isDropped.test(part.log.main()))
+                        .toList())
+                .withoutConsumption((group, partition) -> isDropped.test(partition));
+    }
+
+    /** Returns these parts without the acks and offsets of the matching groups and partitions. */
+    public TransactionParts withoutConsumption(BiPredicate<String, PartitionId> isDropped) {
+        return new TransactionParts(
+                batches,
+                acks.stream()
+                        .filter(part -> !isDropped.test(part.queue.group(), part.queue.partition()))
+                        .toList(),
+                offsets.stream()
+                        .filter(part -> !isDropped.test(part.group, part.partition))
+                        .toList());
+    }
+
+    public int count() {
+        return batches.size() + acks.size() + offsets.size();
+    }
+
+    /** Returns the total size of the batches that are not encrypted. */
+    public long plainBytes() {
+        return batches.stream()
+                .filter(part -> !part.batch.isEncrypted())
+                .mapToLong(part -> part.batch.sizeInBytes())
+                .sum();
+    }
+
+    public void pack(Packer out) {
+        out.addAll(batches, part -> out.add(part.log).add(part.dueAt).add(part.batch.bytes()));
+        out.addAll(acks, part -> {
+            part.retries.pack(out.add(part.queue));
+            out.addAll(part.messages, ack -> out.add(ack.offset).add(ack.leaseId));
+        });
+        out.addAll(offsets, part -> {
+            out.add(part.group).add(part.partition).add(part.offset).add(part.metadata);
+            out.add(part.generation.isPresent());
+            part.generation.ifPresent(out::add);
+        });
+    }
+
+    public static TransactionParts unpack(Unpacker in) {
+        return new TransactionParts(
+                in.nextList(() -> new BatchPart(in.nextPartition(), in.nextLong(), in.nextBatch())),
+                in.nextList(() -> new AckPart(
+                        in.nextQueue(),
+                        RetryPolicy.unpack(in),
+                        in.nextList(() -> new Ack(in.nextLong(), in.nextLong())))),
+                in.nextList(() -> new OffsetPart(
+                        in.nextText(),
+                        in.nextPartition(),
+                        in.nextLong(),
+                        in.nextText(),
+                        in.nextFlag() ? OptionalLong.of(in.nextLong()) : OptionalLong.empty())));
+    }
+}

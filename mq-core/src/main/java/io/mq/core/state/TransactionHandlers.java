@@ -1,0 +1,183 @@
+package io.mq.core.state;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.command.TransactionResult;
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.EncryptPreparedCommand;
+import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import static io.mq.core.command.TransactionStatus.COMMITTED;
+import static io.mq.core.command.TransactionStatus.NOT_FOUND;
+import static io.mq.core.command.TransactionStatus.PREPARED;
+import static io.mq.core.command.TransactionStatus.ROLLED_BACK;
+
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionResult.CommittedBatch;
+
+/**
+ * Applies the commands of transactions. Nothing can be undone, so each handler runs all its checks first, and then
+ * makes only changes that cannot be refused.
+ */
+final class TransactionHandlers {
+
+    private final ShardState state;
+
+    TransactionHandlers(ShardState state) {
+        this.state = state;
+    }
+
+    void addTo(CommandHandlers handlers) {
+        handlers.on(TransactCommand.class, this::transact)
+                .on(PrepareCommand.class, this::prepare)
+                .on(DecideCommand.class, this::decide)
+                .on(ForgetTransactionCommand.class, this::forget)
+                .on(EncryptPreparedCommand.class, this::encrypt);
+    }
+
+    private TransactionResult transact(TransactCommand command) throws IOException {
+        Optional<TransactionResult> early = duplicateOrRefusal(command.header(), command.parts(), command.now());
+        if (early.isPresent()) {
+            return early.get();
+        }
+        List<CommittedBatch> batches = commit(command.parts(), command.now());
+        store(new TransactionRow(command.header(), COMMITTED, command.now(), false, TransactionParts.NONE));
+        return TransactionResult.of(COMMITTED, false, batches);
+    }
+
+    private TransactionResult prepare(PrepareCommand command) {
+        Optional<TransactionResult> early = duplicateOrRefusal(command.header(), command.parts(), command.now());
+        if (early.isPresent()) {
+            return early.get();
+        }
+        store(new TransactionRow(command.header(), PREPARED, command.now(), false, command.parts()));
+        command.parts().acks().forEach(acks -> state.backlogs().prepare(acks, command.now()));
+        return TransactionResult.of(PREPARED, false, List.of());
+    }
+
+    /** Returns the result of a transaction that must not be applied, or empty if it is new and passes all checks. */
+    private Optional<TransactionResult> duplicateOrRefusal(TransactionHeader header, TransactionParts parts, long now) {
+        Optional<TransactionResult> duplicate = findDuplicate(header);
+        if (duplicate.isPresent()) {
+            return duplicate;
+        }
+        try {
+            requireUnusedXid(header);
+            parts.batches().forEach(part -> state.logs().require(part.log().main()));
+            parts.acks().forEach(state.backlogs()::requireLeased);
+            parts.offsets().forEach(part -> state.offsets().requireCommittable(part.toCommand(now)));
+        } catch (BrokerException refusal) {
+            // Use up the number, so that a delayed copy of this transaction cannot commit after the refusal.
+            state.transactors().update(header, ROLLED_BACK, now);
+            return Optional.of(TransactionResult.refused(refusal));
+        }
+        requireStorable(parts.batches());
+        return Optional.empty();
+    }
+
+    private Optional<TransactionResult> findDuplicate(TransactionHeader header) {
+        return state.transactions()
+                .find(header.id())
+                .map(row -> TransactionResult.duplicate(row.status(), row.isHeuristic()))
+                .or(() -> state.transactors()
+                        .statusOf(header.transactor(), header.sequence())
+                        .filter(status -> header.isSequenced())
+                        .map(status -> TransactionResult.duplicate(status, false)));
+    }
+
+    private void requireUnusedXid(TransactionHeader header) {
+        if (header.isCoordinator() && state.transactions().findByXid(header.xid()).isPresent()) {
+            throw BrokerException.of(
+                    Reason.TRANSACTION_EXISTS,
+                    "another transaction has the XA id '%s'; finish that one, or use a new id".formatted(header.xid()),
+                    Map.of("xid", header.xid()));
+        }
+    }
+
+    private void requireStorable(List<BatchPart> batches) {
+        batches.forEach(part -> state.keys().requireStorable(part.log().topicId(), part.batch()));
+    }
+
+    private TransactionResult decide(DecideCommand command) throws IOException {
+        TransactionRow row = state.transactions().find(command.id()).orElse(null);
+        if (row == null) {
+            return TransactionResult.duplicate(NOT_FOUND, false);
+        }
+        if (!row.isPrepared()) {
+            return TransactionResult.duplicate(row.status(), row.isHeuristic());
+        }
+        TransactionParts parts = row.parts();
+        List<CommittedBatch> batches = List.of();
+        if (command.isCommit()) {
+            requireStorable(parts.batches());
+            // Appending stamps a batch in place, while a checkpoint may be writing the row's bytes.
+            batches = commit(parts.withBatches(parts.batches().stream().map(BatchPart::copy).toList()), command.now());
+        } else {
+            parts.acks().forEach(acks -> state.backlogs().rollBack(acks, command.now()));
+        }
+        TransactionStatus status = command.isCommit() ? COMMITTED : ROLLED_BACK;
+        boolean isHeuristic = command.isHeuristic() && row.header().isCoordinator();
+        store(new TransactionRow(row.header(), status, command.now(), isHeuristic, TransactionParts.NONE));
+        return TransactionResult.of(status, isHeuristic, batches);
+    }
+
+    private List<CommittedBatch> commit(TransactionParts parts, long now) throws IOException {
+        List<CommittedBatch> committed = new ArrayList<>(parts.batches().size());
+        for (BatchPart part : parts.batches()) {
+            RecordBatch batch = part.batch();
+            batch.stampAppendTime(now);
+            long baseOffset = state.logs().appendChecked(state.catalog().require(part.log().topicId()), part.log(), batch);
+            if (part.log().isSide()) {
+                state.delayIndexes().add(part.log(), baseOffset, batch.count(), part.dueAt());
+            }
+            committed.add(new CommittedBatch(part.log(), baseOffset, batch.count(), batch.sizeInBytes()));
+        }
+        parts.acks().forEach(acks -> state.backlogs().commit(acks, now));
+        parts.offsets().forEach(part -> state.offsets().commitChecked(part.toCommand(now)));
+        return committed;
+    }
+
+    private void store(TransactionRow row) {
+        state.transactions().update(row);
+        state.transactors().update(row.header(), row.status(), row.since());
+    }
+
+    private boolean forget(ForgetTransactionCommand command) {
+        TransactionRow row = state.transactions().find(command.id()).orElse(null);
+        if (row == null || row.isPrepared()) {
+            return false;
+        }
+        TransactionRow rest =
+                switch (command.scope()) {
+                    case PARTICIPANTS -> new TransactionRow(row.header().withoutParticipants(), row.status(), row.since(), row.isHeuristic(), row.parts());
+                    case HEURISTIC -> new TransactionRow(row.header(), row.status(), row.since(), false, row.parts());
+                };
+        state.transactions().update(rest);
+        return !rest.equals(row);
+    }
+
+    private boolean encrypt(EncryptPreparedCommand command) {
+        TransactionRow row = state.transactions().find(command.id()).orElse(null);
+        if (row == null || row.parts().batches().size() != command.batchCount()) {
+            return false;
+        }
+        List<BatchPart> all = new ArrayList<>(row.parts().batches());
+        List<BatchPart> replaced = all.subList(command.firstIndex(), command.firstIndex() + command.batches().size());
+        Iterator<RecordBatch> encrypted = command.batches().iterator();
+        replaced.replaceAll(part -> part.with(encrypted.next()));
+        requireStorable(replaced);
+        state.transactions().update(row.with(row.parts().withBatches(all)));
+        return true;
+    }
+}

@@ -1,0 +1,185 @@
+package io.mq.core.state;
+
+import io.mq.core.command.TransactionParts;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import io.mq.core.command.TransactionParts.OffsetPart;
+
+/**
+ * The {@linkplain TransactionRow rows} of a shard's unfinished transactions. {@link TransactionHandlers} applies their
+ * commands. Modified only by the state machine thread; any thread may read.
+ *
+ * <p>When a topic or group is deleted, or a group seeks, the affected parts are dropped from the prepared rows. The
+ * result is the same as if those transactions had been decided just before, so their commits cannot fail.
+ */
+public final class Transactions implements StatePart {
+
+    public static final StateTable<String, TransactionRow> ROWS = new TransactionRows();
+
+    private final Map<String, TransactionRow> byId = new ConcurrentHashMap<>();
+
+    /** The ids of the XA transactions that this shard coordinates. */
+    private final Map<String, String> idByXid = new ConcurrentHashMap<>();
+
+    /** The number of prepared offsets for each group and partition. */
+    private final Map<GroupOffset.Key, Integer> preparedOffsets = new ConcurrentHashMap<>();
+
+    private final AtomicLong heapBytes = new AtomicLong();
+    private final TableChanges<String, TransactionRow> changes = new TableChanges<>();
+
+    /** The rows added since the last checkpoint. Most end before the next one, and never reach the database. */
+    private final Set<String> unsaved = new HashSet<>();
+
+    Transactions() {}
+
+    public Optional<TransactionRow> find(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Returns the row of an XA transaction, if this shard is its coordinator. */
+    public Optional<TransactionRow> findByXid(String xid) {
+        return Optional.ofNullable(idByXid.get(xid)).flatMap(this::find);
+    }
+
+    /** Returns the prepared transaction that holds a message. Scans all rows. */
+    public Optional<TransactionRow> findHolder(QueueId queue, long offset) {
+        return all().stream()
+                .filter(row -> row.parts().acks().stream()
+                        .filter(part -> part.queue().equals(queue))
+                        .flatMap(part -> part.messages().stream())
+                        .anyMatch(ack -> ack.offset() == offset))
+                .findAny();
+    }
+
+    /** Returns a live, read-only view of all rows, in no particular order. */
+    public Collection<TransactionRow> all() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    /** Returns the estimated heap size of all rows. */
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    /**
+     * Checks that a partition may be assigned to another consumer. While an offset is prepared, nobody knows where that
+     * consumer would have to start.
+     *
+     * @throws BrokerException with {@link Reason#TRANSACTION_UNDECIDED}
+     */
+    public void requireNoPreparedOffset(String group, PartitionId partition) {
+        if (preparedOffsets.containsKey(new GroupOffset.Key(group, partition))) {
+            throw BrokerException.of(
+                    Reason.TRANSACTION_UNDECIDED,
+                    "partition %d cannot be assigned while a transaction is committing its offset; retry"
+                            .formatted(partition.partition()),
+                    Map.of("consumer_group", group));
+        }
+    }
+
+    /** Stores a new or changed row, or removes the row if it is no longer {@linkplain TransactionRow#isNeeded needed}. */
+    void update(TransactionRow row) {
+        if (row.isNeeded()) {
+            if (!byId.containsKey(row.id())) {
+                markUnsaved(row.id());
+            }
+            put(row);
+            changes.put(row.id(), row);
+        } else {
+            find(row.id()).ifPresent(this::remove);
+        }
+    }
+
+    private void markUnsaved(String id) {
+        if (!changes.isRemoved(id)) {
+            unsaved.add(id);
+        }
+    }
+
+    private void put(TransactionRow row) {
+        // Count the new row before the old one is subtracted, so that readers never miss a prepared offset.
+        count(row, 1);
+        TransactionRow replaced = byId.put(row.id(), row);
+        if (replaced != null) {
+            count(replaced, -1);
+        }
+        if (row.header().isCoordinator() && !row.header().xid().isEmpty()) {
+            idByXid.put(row.header().xid(), row.id());
+        }
+    }
+
+    private void remove(TransactionRow row) {
+        byId.remove(row.id());
+        idByXid.remove(row.header().xid(), row.id());
+        count(row, -1);
+        if (unsaved.remove(row.id())) {
+            changes.cancelPut(row.id());
+        } else {
+            changes.remove(row.id());
+        }
+    }
+
+    private void count(TransactionRow row, int sign) {
+        heapBytes.addAndGet(sign * row.heapBytes());
+        for (OffsetPart part : row.parts().offsets()) {
+            preparedOffsets.merge(
+                    new GroupOffset.Key(part.group(), part.partition()), sign, (a, b) -> a + b == 0 ? null : a + b);
+        }
+    }
+
+    /** Drops a group's prepared acks and offsets in the matching partitions. */
+    void dropConsumption(String group, Predicate<PartitionId> isAffected) {
+        dropParts(parts -> parts.withoutConsumption((name, partition) -> name.equals(group) && isAffected.test(partition)));
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        dropParts(parts -> parts.withoutPartitions(partition -> partition.topicId() == topic.id()));
+    }
+
+    private void dropParts(UnaryOperator<TransactionParts> filter) {
+        for (TransactionRow row : byId.values()) {
+            TransactionParts rest = filter.apply(row.parts());
+            if (rest.count() < row.parts().count()) {
+                update(row.with(rest));
+            }
+        }
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        // TransactionHandlers registers the commands, because they change several parts of the state.
+    }
+
+    @Override
+    public void load(StateImage image) {
+        image.rows(ROWS).values().forEach(this::put);
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        unsaved.clear();
+        delta.add(ROWS, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        byId.clear();
+        idByXid.clear();
+        preparedOffsets.clear();
+        heapBytes.set(0);
+    }
+}

@@ -1,0 +1,107 @@
+package io.mq.core.state;
+
+import io.mq.core.command.AbortCommand;
+import io.mq.core.command.ExpireTransactorsCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.message.Topic;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The last sequence number and outcome of each transactor, with which a shard recognizes a repeated or fenced
+ * transaction. Modified only by the state machine thread; any thread may read.
+ */
+public final class Transactors implements StatePart {
+
+    public static final StateTable<Long, TransactorState> LAST = new TransactorRows();
+
+    private final Map<Long, TransactorState> byId = new ConcurrentHashMap<>();
+    private final TableChanges<Long, TransactorState> changes = new TableChanges<>();
+
+    Transactors() {}
+
+    public Optional<TransactorState> find(long transactor) {
+        return Optional.ofNullable(byId.get(transactor));
+    }
+
+    /** Returns the status of a sequence number, or empty if the transactor has not reached that number here. */
+    public Optional<TransactionStatus> statusOf(long transactor, long sequence) {
+        return find(transactor)
+                .filter(last -> last.sequence() >= sequence)
+                .map(last -> last.sequence() == sequence ? last.status() : TransactionStatus.SUPERSEDED);
+    }
+
+    public int size() {
+        return byId.size();
+    }
+
+    /** Returns the transactors that an {@link ExpireTransactorsCommand} with this cutoff would remove. */
+    public List<Long> idleSince(long millis) {
+        return byId.keySet().stream().filter(id -> isIdle(id, millis)).toList();
+    }
+
+    /** A transactor stays while its last transaction is prepared, or an abort would report that one as rolled back. */
+    private boolean isIdle(long transactor, long sinceMillis) {
+        TransactorState last = byId.get(transactor);
+        return last != null && last.lastUsedMillis() < sinceMillis && last.status() != TransactionStatus.PREPARED;
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AbortCommand.class, this::abort).on(ExpireTransactorsCommand.class, this::expire);
+    }
+
+    private TransactionStatus abort(AbortCommand command) {
+        return statusOf(command.transactor(), command.sequence()).orElseGet(() -> {
+            put(command.transactor(), new TransactorState(command.sequence(), TransactionStatus.ROLLED_BACK, command.now()));
+            return TransactionStatus.ROLLED_BACK;
+        });
+    }
+
+    /** Records a transaction's new status, unless its transactor has moved on to a higher number. */
+    void update(TransactionHeader header, TransactionStatus status, long now) {
+        TransactorState last = byId.get(header.transactor());
+        if (header.isSequenced() && (last == null || last.sequence() <= header.sequence())) {
+            put(header.transactor(), new TransactorState(header.sequence(), status, now));
+        }
+    }
+
+    private void put(long transactor, TransactorState last) {
+        byId.put(transactor, last);
+        changes.put(transactor, last);
+    }
+
+    private int expire(ExpireTransactorsCommand command) {
+        int before = byId.size();
+        for (long transactor : command.transactors()) {
+            if (isIdle(transactor, command.idleSince())) {
+                byId.remove(transactor);
+                changes.remove(transactor);
+            }
+        }
+        return before - byId.size();
+    }
+
+    @Override
+    public void load(StateImage image) {
+        byId.putAll(image.rows(LAST));
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(LAST, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        byId.clear();
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // Transactors hold no per-topic state.
+    }
+}

@@ -1,0 +1,12 @@
+-- Encoded by io.mq.core.state.TransactionRow.
+CREATE TABLE transaction_row (
+  id      VARCHAR(400) NOT NULL PRIMARY KEY,
+  content BLOB         NOT NULL
+);
+
+CREATE TABLE transactor (
+  id          BIGINT      NOT NULL PRIMARY KEY,
+  sequence_no BIGINT      NOT NULL,
+  status      VARCHAR(20) NOT NULL,
+  last_used   BIGINT      NOT NULL
+);
