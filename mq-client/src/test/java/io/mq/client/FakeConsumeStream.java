@@ -75,7 +75,7 @@ final class FakeConsumeStream implements StreamObserver<ConsumeRequest> {
                             new TopicPartition(
                                     request.getRelease().getTopic(),
                                     request.getRelease().getPartition()));
-                case REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
+                case DRAIN, REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
                 default -> {
                     // The fake ignores other requests.
                 }

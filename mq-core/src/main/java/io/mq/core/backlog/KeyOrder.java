@@ -56,6 +56,13 @@ final class KeyOrder {
         countLease(slot, 1);
     }
 
+    /** Holds the slot for a prepared transaction. It blocks its key, but no longer counts as held by its member. */
+    void prepare(Slot slot, long now) {
+        countLease(slot, -1);
+        slots.change(slot, Status.PREPARED, now);
+        unblock(slot.key);
+    }
+
     /** Makes the slot ready, or blocked if another message with the same key must go first. */
     void queueUp(Slot slot) {
         move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0);
@@ -66,7 +73,7 @@ final class KeyOrder {
      * revoked too, to keep the key in order. A revoked lease does not count as a delivery attempt.
      */
     void move(Slot slot, Status status, long time) {
-        if (slot.status == Status.LEASED) {
+        if (slot.status == Status.LEASED || slot.status == Status.PREPARED) {
             countLease(slot, -1);
             revokeLaterLeases(slot);
         }

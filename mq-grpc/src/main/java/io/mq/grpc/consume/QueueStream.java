@@ -88,7 +88,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                 resume();
             }
             case SETTLE -> settle(request.getSettle().getSettlementsList());
-            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, DRAIN, REQUEST_NOT_SET ->
                 throw Bounds.invalid("request", "must be one of init, credit and settle when ack_mode is QUEUE");
         }
     }
