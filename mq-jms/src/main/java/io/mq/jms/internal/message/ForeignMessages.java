@@ -1,0 +1,86 @@
+package io.mq.jms.internal.message;
+
+import jakarta.jms.BytesMessage;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
+import jakarta.jms.MessageEOFException;
+import jakarta.jms.ObjectMessage;
+import jakarta.jms.StreamMessage;
+import jakarta.jms.TextMessage;
+import java.util.Enumeration;
+
+/** Copies the body and properties of another provider's message through the standard interfaces. */
+final class ForeignMessages {
+
+    private static final int CHUNK_BYTES = 8192;
+
+    private ForeignMessages() {}
+
+    static MqMessage copyContent(Message source) throws JMSException {
+        MqMessage copy = copyBody(source);
+        for (Enumeration<?> names = source.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            // Some providers list header fields among the properties.
+            if (!Wire.isReserved(name)) {
+                copy.setObjectProperty(name, source.getObjectProperty(name));
+            }
+        }
+        return copy;
+    }
+
+    private static MqMessage copyBody(Message source) throws JMSException {
+        if (source instanceof TextMessage text) {
+            return new MqTextMessage(text.getText());
+        }
+        if (source instanceof BytesMessage bytes) {
+            return copyBytes(bytes);
+        }
+        if (source instanceof MapMessage map) {
+            return copyMap(map);
+        }
+        if (source instanceof StreamMessage stream) {
+            return copyStream(stream);
+        }
+        if (source instanceof ObjectMessage object) {
+            MqObjectMessage copy = new MqObjectMessage();
+            copy.setObject(object.getObject());
+            return copy;
+        }
+        return new MqMessage();
+    }
+
+    private static MqMessage copyBytes(BytesMessage source) throws JMSException {
+        MqBytesMessage copy = new MqBytesMessage();
+        byte[] chunk = new byte[CHUNK_BYTES];
+        source.reset();
+        for (int count = source.readBytes(chunk); count > 0; count = source.readBytes(chunk)) {
+            copy.writeBytes(chunk, 0, count);
+        }
+        source.reset();
+        return copy;
+    }
+
+    private static MqMessage copyMap(MapMessage source) throws JMSException {
+        MqMapMessage copy = new MqMapMessage();
+        for (Enumeration<?> names = source.getMapNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            copy.setObject(name, source.getObject(name));
+        }
+        return copy;
+    }
+
+    private static MqMessage copyStream(StreamMessage source) throws JMSException {
+        MqStreamMessage copy = new MqStreamMessage();
+        source.reset();
+        try {
+            while (true) {
+                copy.writeObject(source.readObject());
+            }
+        } catch (MessageEOFException end) {
+            // The interface has no other way to find the end.
+            source.reset();
+            return copy;
+        }
+    }
+}
