@@ -22,6 +22,7 @@ tags:
   - name: overview
   - name: node
   - name: cluster
+  - name: transactions
   - name: snapshots
   - name: access
   - name: metrics
@@ -1169,6 +1170,68 @@ paths:
         '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/transactions:
+    get:
+      operationId: listTransactions
+      tags: [transactions]
+      summary: "List the XA transactions that are prepared or have a heuristic outcome"
+      responses:
+        '200':
+          description: The transactions
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/TransactionList' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/transactions/{xid}/commit:
+    post:
+      operationId: commitTransaction
+      tags: [transactions]
+      summary: "Force the commit of a prepared transaction"
+      parameters:
+        - $ref: '#/components/parameters/Xid'
+      responses:
+        '200':
+          description: The outcome
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/TransactionOutcome' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/transactions/{xid}/rollback:
+    post:
+      operationId: rollBackTransaction
+      tags: [transactions]
+      summary: "Force the rollback of a prepared transaction"
+      parameters:
+        - $ref: '#/components/parameters/Xid'
+      responses:
+        '200':
+          description: The outcome
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/TransactionOutcome' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/transactions/{xid}:
+    delete:
+      operationId: forgetTransaction
+      tags: [transactions]
+      summary: "Remove the record of a heuristic outcome"
+      parameters:
+        - $ref: '#/components/parameters/Xid'
+      responses:
+        '204':
+          description: The record is removed
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/snapshots:
     get:
       operationId: listSnapshots
@@ -1616,6 +1679,12 @@ components:
     password: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
   parameters:
+    Xid:
+      name: xid
+      in: path
+      required: true
+      description: "The transaction's id, as listed"
+      schema: { type: string }
     topic:
       name: topic
       in: path

@@ -18,6 +18,7 @@ import io.mq.web.resource.SearchResource;
 import io.mq.web.resource.SnapshotsResource;
 import io.mq.web.resource.TailResource;
 import io.mq.web.resource.TopicsResource;
+import io.mq.web.resource.TransactionsResource;
 import jakarta.ws.rs.ApplicationPath;
 import jakarta.ws.rs.core.Application;
 import java.util.Map;
@@ -48,6 +49,7 @@ public class ApiApplication extends Application {
                 ClusterResource.class,
                 ClusterTable.class,
                 SnapshotsResource.class,
+                TransactionsResource.class,
                 AccessResource.class,
                 AccessText.class,
                 ForwardedResource.class,

@@ -30,9 +30,13 @@ public final class AccessMatrix {
             "GET /api/v1/events",
             "GET /api/v1/endpoints",
             "GET /api/v1/dead-letters",
+            "GET /api/v1/transactions",
             "GET /api/v1/access/me",
             "GET /api/v1/access/tokens",
             "GET /api/v1/access/why");
+
+    /** The owner of the resource needs no permission, so a missing resource gives every user a 404. */
+    private static final Set<String> FOR_OWNERS = Set.of("DELETE /api/v1/transactions/{xid}");
 
     private static final Set<String> FOR_PROBES = Set.of("GET /api/v1/health");
 
@@ -104,7 +108,7 @@ public final class AccessMatrix {
         if (isProbe || FOR_EVERY_USER.contains(operation)) {
             unpermitted.isBetween(200, 299);
         } else {
-            unpermitted.isEqualTo(403);
+            unpermitted.isEqualTo(FOR_OWNERS.contains(operation) ? 404 : 403);
         }
         assertThat(ask(operation, admin).statusCode())
                 .as("%s with permission", operation)

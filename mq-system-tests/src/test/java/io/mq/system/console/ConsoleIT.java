@@ -9,9 +9,13 @@ import static org.openqa.selenium.Keys.SPACE;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PrepareTransactionRequest;
+import io.mq.proto.Record;
 import io.mq.proto.SubscribeRequest;
+import io.mq.proto.TransactionPublish;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
@@ -218,6 +222,46 @@ class ConsoleIT {
                 .sees("Discard 2 dead messages?")
                 .press("Discard 2")
                 .sees("No dead messages");
+    }
+
+    @Test
+    void transactionsInDoubtAreForcedAndForgotten() {
+        api.createTopic("payments");
+        String longest = "1:" + "ab".repeat(64) + ":" + "cd".repeat(64);
+        prepare("1:aa:01", "paid");
+        prepare(longest, "declined");
+
+        browser.open("transactions").sees("1:aa:01 Prepared", "payments 1 0");
+        browser.checkOnEachScreen("transactions");
+        browser.use(ScreenProfile.WIDE_LIGHT);
+        browser.press("Commit 1:aa:01")
+                .fill("Type commit to confirm", "commit")
+                .keys(ENTER)
+                .sees("1:aa:01 Commit forced");
+        browser.press("Roll back " + longest)
+                .fill("Type rollback to confirm", "rollback")
+                .keys(ENTER)
+                .sees("Rollback forced");
+        browser.press("Forget 1:aa:01").press("Forget").sees("Forgot the outcome");
+        browser.press("Forget " + longest).press("Forget").sees("No transactions are in doubt");
+
+        assertThat(api.get("topics/payments").get("messages").getAsLong()).isOne();
+        browser.open("topics/payments/messages").sees("paid");
+    }
+
+    private static void prepare(String xid, String payment) {
+        ManagedChannel channel = admin.channel(server.grpcAddress()).build();
+        try {
+            MessageQueueServiceGrpc.newBlockingStub(channel)
+                    .prepareTransaction(PrepareTransactionRequest.newBuilder()
+                            .setXid(xid)
+                            .addPublishes(TransactionPublish.newBuilder()
+                                    .setTopic("payments")
+                                    .addMessages(Record.newBuilder().setPayload(ByteString.copyFromUtf8(payment))))
+                            .build());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test
