@@ -93,6 +93,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <version>7.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.messaginghub</groupId>
+      <artifactId>pooled-jms</artifactId>
+      <version>3.2.6</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>jakarta.platform</groupId>
       <artifactId>jakarta.jakartaee-api</artifactId>
       <scope>test</scope>
@@ -120,6 +132,8 @@
                 <root>${project.basedir}/../examples/java/src/main/java</root>
                 <root>${project.basedir}/../examples/spring-boot/src/main/java</root>
                 <root>${project.basedir}/../examples/jakarta-ee/src/main/java</root>
+                <root>${project.basedir}/../examples/spring-jms/src/main/java</root>
+                <root>${project.basedir}/../examples/message-driven-bean/src/main/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

@@ -31,6 +31,7 @@ class ExamplesIT {
                 <module>jakarta-ee</module>
                 <module>spring-boot</module>
                 <module>spring-boot-3</module>
+                <module>spring-jms</module>
               </modules>
             </project>
             """;
@@ -153,6 +154,13 @@ class ExamplesIT {
 
             assertThat(shop.end().output()).contains("(v" + version).doesNotContain(" ERROR ", "Exception");
         }
+    }
+
+    @Test
+    void springJmsGetsAReplyAndShipsAnOrder() throws IOException {
+        assertThat(shell.run("java -jar spring-jms/target/shop.jar"))
+                .contains("tea costs 3 euros", "shipped tea")
+                .doesNotContain(" ERROR ", "Exception");
     }
 
     @Test
