@@ -93,6 +93,9 @@ public final class MqClient implements AutoCloseable {
     /** The running workers. They are closed first, because their listeners may still publish while they finish. */
     private final Set<QueueWorker> workers = ConcurrentHashMap.newKeySet();
 
+    /** The open connection records. They are closed last, because producers and consumers use what they own. */
+    private final Set<ConnectionRecord> records = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closed;
 
     private MqClient(Builder builder) {
@@ -238,6 +241,25 @@ public final class MqClient implements AutoCloseable {
         return worker;
     }
 
+    /**
+     * Opens a record on the server that owns client ids, temporary destinations and subscriptions. Blocks until the
+     * server has stored it.
+     *
+     * @throws MqException if a limit is reached, or no server responds within the deadline
+     */
+    public ConnectionRecord connectionRecord() {
+        requireOpen();
+        ConnectionRecord record = ConnectionRecord.open(connection);
+        records.add(record);
+        CompletableFuture<Void> unused = record.ended().whenComplete((nothing, failure) -> records.remove(record));
+        return record;
+    }
+
+    /** Returns a client that creates queues and topics on first use, and deletes durable subscriptions. */
+    public Destinations destinations() {
+        return new Destinations(connection);
+    }
+
     /** Returns a client for managing topics and consumer groups. */
     public Admin admin() {
         return new Admin(connection);
@@ -260,6 +282,7 @@ public final class MqClient implements AutoCloseable {
         for (AutoCloseable one : List.copyOf(open)) {
             closeQuietly(one);
         }
+        List.copyOf(records).forEach(ConnectionRecord::close);
         loop.execute(connection::close);
         channels.all().forEach(MqClient::close);
         close(channel);

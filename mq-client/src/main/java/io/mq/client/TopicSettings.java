@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  * @param ttl how long a message remains deliverable after it is appended; zero for no expiry
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled
  * @param localRetention how long the nodes keep segments that are in the object store; empty without tiered storage
+ * @param deleteSettled whether a message is deleted once every group of the topic has settled or committed it
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -28,7 +29,8 @@ public record TopicSettings(
         Optional<Boolean> validateCompressed,
         Optional<Duration> ttl,
         Optional<Boolean> keepUnsettled,
-        Optional<Duration> localRetention) {
+        Optional<Duration> localRetention,
+        Optional<Boolean> deleteSettled) {
 
     /** The special local retention value that removes the setting. */
     private static final Duration ALWAYS_LOCAL = ChronoUnit.FOREVER.getDuration();
@@ -57,6 +59,27 @@ public record TopicSettings(
         this(retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.empty());
     }
 
+    /** Creates settings in which {@code deleteSettled} is empty. */
+    public TopicSettings(
+            Optional<Duration> retention,
+            OptionalLong retentionBytes,
+            OptionalInt messageBytesMax,
+            Optional<Boolean> validateCompressed,
+            Optional<Duration> ttl,
+            Optional<Boolean> keepUnsettled,
+            Optional<Duration> localRetention) {
+        this(retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, localRetention, Optional.empty());
+    }
+
+    /**
+     * Returns a copy with this value for {@code deleteSettled}. If true, a topic without groups keeps no messages,
+     * unless {@code keepUnsettled} is true as well.
+     */
+    public TopicSettings withDeleteSettled(boolean delete) {
+        return new TopicSettings(
+                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, localRetention, Optional.of(delete));
+    }
+
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
     public TopicSettings withTtl(Duration time) {
         return new TopicSettings(
@@ -65,8 +88,7 @@ public record TopicSettings(
                 messageBytesMax,
                 validateCompressed,
                 Optional.of(time),
-                keepUnsettled,
-                localRetention);
+                keepUnsettled, localRetention, deleteSettled);
     }
 
     /**
@@ -75,7 +97,7 @@ public record TopicSettings(
      */
     public TopicSettings withKeepUnsettled(boolean keep) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep), localRetention);
+                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep), localRetention, deleteSettled);
     }
 
     /**
@@ -85,7 +107,7 @@ public record TopicSettings(
      */
     public TopicSettings withLocalRetention(Duration time) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.of(time));
+                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.of(time), deleteSettled);
     }
 
     /**
@@ -104,7 +126,8 @@ public record TopicSettings(
                 config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty(),
                 Fields.optional(config.hasTtl(), Times.of(config.getTtl())),
                 Fields.optional(config.hasKeepUnsettled(), config.getKeepUnsettled()),
-                Fields.optional(config.hasLocalRetention(), Times.of(config.getLocalRetention())));
+                Fields.optional(config.hasLocalRetention(), Times.of(config.getLocalRetention())),
+                Fields.optional(config.hasDeleteSettled(), config.getDeleteSettled()));
     }
 
     TopicConfig toProto() {
@@ -115,6 +138,7 @@ public record TopicSettings(
         validateCompressed.ifPresent(config::setValidateCompressed);
         ttl.map(Times::toProto).ifPresent(config::setTtl);
         keepUnsettled.ifPresent(config::setKeepUnsettled);
+        deleteSettled.ifPresent(config::setDeleteSettled);
         if (localRetention.equals(Optional.of(ALWAYS_LOCAL))) {
             config.setRemoveLocalRetention(true);
         } else {

@@ -61,6 +61,14 @@ public enum Reason {
     TRANSACTION_NOT_FOUND(Kind.NOT_FOUND),
     TRANSACTION_EXISTS(Kind.ALREADY_EXISTS),
     TRANSACTION_UNDECIDED(Kind.FAILED_PRECONDITION),
+    /** The connection record was closed or has expired, or the consumer's claim was released. */
+    CONNECTION_LOST(Kind.ABORTED),
+    /** Another connection has claimed the client id. */
+    CLIENT_ID_IN_USE(Kind.ALREADY_EXISTS),
+    /** The subscription has a claim that excludes the request, or is of another kind. */
+    SUBSCRIPTION_IN_USE(Kind.FAILED_PRECONDITION),
+    /** The temporary destination or subscription belongs to another connection. */
+    NOT_OWNER(Kind.FAILED_PRECONDITION),
     INTERNAL(Kind.INTERNAL);
 
     private final Kind kind;

@@ -16,6 +16,12 @@ public final class Unary {
      * Starts a call. The returned future completes on a callback thread, with the response or an {@code MqException}.
      */
     public static <Q, A> CompletableFuture<A> call(Connection connection, MethodDescriptor<Q, A> method, Q request) {
+        return connection.callbacks().expose(callInternally(connection, method, request));
+    }
+
+    /** Like {@link #call}, but the future completes on the event loop, and its failure is not converted. */
+    public static <Q, A> CompletableFuture<A> callInternally(
+            Connection connection, MethodDescriptor<Q, A> method, Q request) {
         if (connection.isClosed()) {
             // Fail immediately. The event loop has stopped, so the call would never complete.
             return CompletableFuture.failedFuture(Errors.closed("the client"));
@@ -27,7 +33,7 @@ public final class Unary {
                 response,
                 options -> start(connection.channel().newCall(method, options), request, response));
         ClientLoop.clearThreadLocals();
-        return connection.callbacks().expose(response);
+        return response;
     }
 
     private static <Q, A> void start(ClientCall<Q, A> call, Q request, CompletableFuture<A> response) {

@@ -1,0 +1,69 @@
+package io.mq.client;
+
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.IdempotentCall;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import io.mq.proto.EnsureDestinationRequest;
+import io.mq.proto.UnsubscribeRequest;
+
+/**
+ * Queues, topics and subscriptions as Jakarta Messaging defines them. A <i>queue</i> is a topic with a queue group of
+ * the same name. A <i>subscription</i> is a queue group that starts at the end of its topic.
+ *
+ * <p>Thread-safe. Each method blocks, retries during a failover until the client's deadline, and reports a failure as
+ * an {@link MqException}.
+ */
+public final class Destinations {
+
+    private final Connection connection;
+
+    Destinations(Connection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * Ensures that a queue exists. Any permission on the topic is enough if it does.
+     *
+     * @param create whether to create a missing topic, with one partition, {@code keep_unsettled} and
+     *     {@code delete_settled}. If false, a missing topic fails with {@code TOPIC_NOT_FOUND}.
+     */
+    public void ensureQueue(String name, boolean create) {
+        ensure(name, true, create);
+    }
+
+    /**
+     * Ensures that a topic exists. Any permission on the topic is enough if it does.
+     *
+     * @param create whether to create a missing topic, with one partition and {@code delete_settled}. If false, a
+     *     missing topic fails with {@code TOPIC_NOT_FOUND}.
+     */
+    public void ensureTopic(String name, boolean create) {
+        ensure(name, false, create);
+    }
+
+    private void ensure(String name, boolean isQueue, boolean create) {
+        IdempotentCall.await(
+                connection,
+                MessageQueueServiceGrpc.getEnsureDestinationMethod(),
+                EnsureDestinationRequest.newBuilder().setName(name).setQueue(isQueue).setCreate(create).build());
+    }
+
+    /**
+     * Deletes a durable subscription, shared or not.
+     *
+     * @throws MqException {@code SUBSCRIPTION_IN_USE} while a connection has a claim on it, or {@code GROUP_NOT_FOUND}
+     */
+    public void unsubscribe(String group) {
+        try {
+            IdempotentCall.await(
+                    connection,
+                    MessageQueueServiceGrpc.getUnsubscribeMethod(),
+                    UnsubscribeRequest.newBuilder().setConsumerGroup(group).build());
+        } catch (MqException e) {
+            // An earlier attempt, whose response was lost, may have deleted the group.
+            if (!e.isOutcomeUnknown() || !e.reason().equals("GROUP_NOT_FOUND")) {
+                throw e;
+            }
+        }
+    }
+}
