@@ -152,8 +152,7 @@ public final class GrpcServer implements Closeable {
         try {
             ServerServiceDefinition basic = new TransactionCalls(auth, responses)
                     .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService());
-            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses)
-                    .in(basic)));
+            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses).in(basic)));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))

@@ -40,7 +40,9 @@ import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.broker.transaction.OffsetGuard;
 import io.mq.core.broker.transaction.TransactionOperations;
+import io.mq.core.broker.transaction.TransactionPlanner;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
@@ -379,6 +381,14 @@ final class BrokerAssembly {
                 configurer,
                 queues);
 
+        BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
+        TransactionOperations transactions = new TransactionOperations(
+                shards,
+                new TransactionPlanner(shards, publisher, batchPublisher, appender, queueMemory),
+                new OffsetGuard(shards, groups, subscriptions, sequencer),
+                appender,
+                delivery::execute,
+                platform);
         Snapshots snapshots = new Snapshots(config.snapshots(), objectStore, shards, platform, Version.current());
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
         if (membership.isPresent()) {
@@ -433,10 +443,15 @@ final class BrokerAssembly {
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
         tiering.start(threads.maintenance(), diskSpace, corruptionReports::found);
         status.addProblemSource(tiering::problems);
+        BrokerMaintenance.repeat(
+                threads.maintenance(), "recovery of transactions", Duration.ofSeconds(1), transactions::step);
+        status.addProblemSource(
+                () -> transactions.monitor().unfinished().problem().stream().toList());
         ClusterOperations cluster = membership
                 .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
-        BrokerGauges gauges = new BrokerGauges(shards, topics, groups, status, cluster, membership, platform.clock());
+        BrokerGauges gauges = new BrokerGauges(
+                shards, topics, groups, transactions.monitor(), status, cluster, membership, platform.clock());
         membership.ifPresent(nodeMembership -> nodeMembership.serving(status, gauges::report));
         return new Broker(
                 directory,
@@ -446,7 +461,7 @@ final class BrokerAssembly {
                 memory,
                 topics,
                 publisher,
-                new BatchPublisher(shards, appender, config.limits(), platform.clock()),
+                batchPublisher,
                 new MessageFetcher(shards, delivery),
                 new Searches(
                         shards.state(),
@@ -467,7 +482,7 @@ final class BrokerAssembly {
                         status::nodeId,
                         platform.clock()),
                 queues,
-                new TransactionOperations(),
+                transactions,
                 status,
                 new AccessEntries(shards.catalog()),
                 new Shredder(shards, topics, encryption, keyring),

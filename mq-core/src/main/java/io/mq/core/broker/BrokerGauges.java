@@ -8,6 +8,7 @@ import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.broker.transaction.TransactionMonitor;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.BrokerException;
@@ -49,6 +50,7 @@ final class BrokerGauges implements Gauges {
     private final Shards shards;
     private final Topics topics;
     private final Groups groups;
+    private final TransactionMonitor transactions;
     private final BrokerStatus status;
     private final ClusterOperations cluster;
     private final Optional<NodeMembership> membership;
@@ -64,6 +66,7 @@ final class BrokerGauges implements Gauges {
             Shards shards,
             Topics topics,
             Groups groups,
+            TransactionMonitor transactions,
             BrokerStatus status,
             ClusterOperations cluster,
             Optional<NodeMembership> membership,
@@ -71,6 +74,7 @@ final class BrokerGauges implements Gauges {
         this.shards = shards;
         this.topics = topics;
         this.groups = groups;
+        this.transactions = transactions;
         this.status = status;
         this.cluster = cluster;
         this.membership = membership;
@@ -83,7 +87,8 @@ final class BrokerGauges implements Gauges {
                 status.nodeId(),
                 status.version(),
                 status.health().isReady() && !status.isDiskFull(),
-                status.warnings());
+                status.warnings(),
+                transactions.unfinished().problem());
     }
 
     @Override

@@ -37,6 +37,10 @@ public final class Attention {
         sample.self()
                 .warnings()
                 .forEach(warning -> addProblem(Severity.INFO, sample.self().nodeId(), warning));
+        sample.self()
+                .inDoubt()
+                .ifPresent(text -> concerns.add(new Concern(
+                        Severity.WARNING, Kind.TRANSACTION_IN_DOUBT, 0, () -> text + ".", Subject.CLUSTER)));
         sample.groups().forEach(this::checkGroup);
         concerns.sort(Comparator.comparing(Concern::severity)
                 .thenComparing(Concern::kind)
@@ -96,7 +100,9 @@ public final class Attention {
         }
         boolean isDown =
                 node.nodeId().equals(sample.self().nodeId()) && !sample.self().isServing();
-        node.problems()
+        // Every node reports the same transactions in doubt, which are listed once for the whole cluster.
+        node.problems().stream()
+                .filter(problem -> !sample.self().inDoubt().equals(Optional.of(problem)))
                 .forEach(problem -> addProblem(isDown ? Severity.CRITICAL : Severity.WARNING, node.nodeId(), problem));
     }
 

@@ -26,6 +26,7 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         NO_LEADER,
         NODE_SILENT,
         NODE_PROBLEM,
+        TRANSACTION_IN_DOUBT,
         GROUP_PROBLEM,
         DEAD_LETTERS,
         LAG

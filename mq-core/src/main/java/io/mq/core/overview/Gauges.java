@@ -6,6 +6,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -42,8 +43,9 @@ public interface Gauges {
      *
      * @param isServing whether the node accepts and delivers messages
      * @param warnings conditions that may become problems
+     * @param inDoubt the health problem that describes the transactions in doubt
      */
-    record Self(String nodeId, String version, boolean isServing, List<String> warnings) {}
+    record Self(String nodeId, String version, boolean isServing, List<String> warnings, Optional<String> inDoubt) {}
 
     /** @param reports the reports of the other nodes that responded, by node name */
     record Gathered(

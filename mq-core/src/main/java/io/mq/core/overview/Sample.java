@@ -38,7 +38,9 @@ public record Sample(
     public Sample restrictedTo(Predicate<String> seesTopic, Predicate<String> seesGroup, boolean seesCluster) {
         return new Sample(
                 time,
-                seesCluster ? self : new Gauges.Self(self.nodeId(), self.version(), self.isServing(), List.of()),
+                seesCluster
+                        ? self
+                        : new Gauges.Self(self.nodeId(), self.version(), self.isServing(), List.of(), Optional.empty()),
                 topics.stream()
                         .filter(each -> seesTopic.test(each.topic().name()))
                         .toList(),

@@ -14,12 +14,10 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Names;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -153,23 +151,8 @@ record QueueContext(
         });
     }
 
-    /**
-     * Returns the settings of a queue group.
-     *
-     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#WRONG_ACK_MODE} for a log group
-     */
     GroupSettings requireQueue(String group) {
-        GroupSettings settings = state.settings(group);
-        if (!settings.isQueue()) {
-            throw state.hasGroup(group)
-                    ? Queues.logGroup(group)
-                    : BrokerException.of(
-                            Reason.GROUP_NOT_FOUND,
-                            "queue group '%s' does not exist; its first receive creates it"
-                                    .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
-                            Map.of("consumer_group", group));
-        }
-        return settings;
+        return Queues.requireQueue(state, group);
     }
 
     static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

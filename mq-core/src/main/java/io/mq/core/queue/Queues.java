@@ -8,6 +8,8 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
@@ -213,6 +215,25 @@ public final class Queues {
                 ? List.of(
                         "the unsettled and dead messages of queue groups have reached mq.queues.state-bytes-max; settle, redrive or skip some messages, or raise the limit")
                 : List.of();
+    }
+
+    /**
+     * Returns the settings of a queue group.
+     *
+     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#WRONG_ACK_MODE} for a log group
+     */
+    public static GroupSettings requireQueue(StateView state, String group) {
+        GroupSettings settings = state.settings(group);
+        if (!settings.isQueue()) {
+            throw state.hasGroup(group)
+                    ? logGroup(group)
+                    : BrokerException.of(
+                            Reason.GROUP_NOT_FOUND,
+                            "queue group '%s' does not exist; its first receive creates it"
+                                    .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
+                            Map.of("consumer_group", group));
+        }
+        return settings;
     }
 
     public static BrokerException logGroup(String group) {

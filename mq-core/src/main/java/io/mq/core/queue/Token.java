@@ -9,10 +9,10 @@ import io.mq.core.message.Topic;
 import java.util.HexFormat;
 
 /** The token that settles a leased message: {@code <message id>-<lease id>}. It is opaque to clients. */
-record Token(PartitionId partition, long offset, long leaseId) {
+public record Token(PartitionId partition, long offset, long leaseId) {
 
     /** @throws BrokerException {@link Reason#INVALID_FIELD} if the token is malformed or belongs to another topic */
-    static Token parse(String text, Topic topic) {
+    public static Token parse(String text, Topic topic) {
         int afterTopic = text.indexOf('-');
         int afterPartition = text.indexOf('-', afterTopic + 1);
         int afterOffset = text.indexOf('-', afterPartition + 1);

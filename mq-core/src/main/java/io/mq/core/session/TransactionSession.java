@@ -6,8 +6,8 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionOperations;
+import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.broker.transaction.TransactionResult;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -31,7 +31,7 @@ public final class TransactionSession {
         this.transactions = transactions;
     }
 
-    public CompletableFuture<TransactionResult> transact(TransactionRequest request) {
+    public CompletableFuture<TransactionReceipt> transact(TransactionRequest request) {
         admit(request);
         return transactions.transact(user(), request);
     }
@@ -62,11 +62,12 @@ public final class TransactionSession {
     /** Applies the transaction manager's decision. */
     public CompletableFuture<TransactionState> decide(String xid, boolean isCommit) {
         String user = user();
-        return transactions.decide(xid, isCommit, false, owner -> {
+        return transactions.prepared().decide(xid, isCommit, false, owner -> {
             if (!owner.equals(user)) {
                 requireOperator();
                 // The audit log records that the decision was accepted, not how it ended.
-                var unused = audited(isCommit ? "commit" : "rollback", xid, () -> CompletableFuture.completedFuture(null));
+                var unused =
+                        audited(isCommit ? "commit" : "rollback", xid, () -> CompletableFuture.completedFuture(null));
             }
         });
     }
@@ -74,25 +75,37 @@ public final class TransactionSession {
     /** Rolls back a transaction whose prepare may still be on its way. */
     public CompletableFuture<TransactionState> rollBack(String xid, RequestId prepare) {
         return abort(prepare)
- // A higher sequence number fences the prepare just as an abort does.
- .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_SUPERSEDED, failure)).thenCompose(fenced -> decide(xid, false)).exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_NOT_FOUND, failure)); }
+                // A higher sequence number fences the prepare just as an abort does.
+                .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_SUPERSEDED, failure))
+                .thenCompose(fenced -> decide(xid, false))
+                .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_NOT_FOUND, failure));
+    }
 
-private static CompletableFuture<TransactionState> rolledBackIf(Reason harmless, Throwable failure) {
-return Failures.hasReason(failure, harmless) ? CompletableFuture.completedFuture(TransactionState.ROLLED_BACK) : CompletableFuture.failedFuture(failure); }
+    private static CompletableFuture<TransactionState> rolledBackIf(Reason harmless, Throwable failure) {
+        return Failures.hasReason(failure, harmless)
+                ? CompletableFuture.completedFuture(TransactionState.ROLLED_BACK)
+                : CompletableFuture.failedFuture(failure);
+    }
 
     /** Decides in place of the transaction manager. The outcome is reported as heuristic until it is forgotten. */
     public CompletableFuture<TransactionState> force(String xid, boolean isCommit) {
         requireOperator();
-        return audited(isCommit ? "force-commit" : "force-rollback", xid, () -> transactions.decide(xid, isCommit, true, owner -> {}));
+        return audited(
+                isCommit ? "force-commit" : "force-rollback",
+                xid,
+                () -> transactions.prepared().decide(xid, isCommit, true, owner -> {}));
     }
 
     public CompletableFuture<Void> forget(String xid) {
         String user = user();
-        return audited("forget", xid, () -> transactions.forget(xid, owner -> {
-            if (!owner.equals(user)) {
-                requireOperator();
-            }
-        }));
+        return audited(
+                "forget",
+                xid,
+                () -> transactions.prepared().forget(xid, owner -> {
+                    if (!owner.equals(user)) {
+                        requireOperator();
+                    }
+                }));
     }
 
     /**
@@ -103,7 +116,9 @@ return Failures.hasReason(failure, harmless) ? CompletableFuture.completedFuture
     public CompletableFuture<List<TransactionDescription>> list(boolean isForAllUsers) {
         String user = user();
         boolean seesAll = isForAllUsers && authorizer.allows(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
-        return transactions.list(owner -> seesAll || owner.equals(user), topic -> authorizer.sees(Kind.TOPIC, topic));
+        return transactions
+                .prepared()
+                .list(owner -> seesAll || owner.equals(user), topic -> authorizer.sees(Kind.TOPIC, topic));
     }
 
     private String user() {

@@ -12,6 +12,7 @@ import io.mq.core.overview.Timeline.TimelineMetric;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,7 +40,7 @@ class SamplerTest {
     private final class SetGauges implements Gauges {
         @Override
         public Self self() {
-            return new Self("n1", "1", true, List.of());
+            return new Self("n1", "1", true, List.of(), Optional.empty());
         }
 
         @Override

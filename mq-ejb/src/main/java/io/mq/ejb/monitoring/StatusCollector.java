@@ -9,6 +9,7 @@ import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.transaction.TransactionMonitor;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.overview.GroupSample;
@@ -47,6 +48,7 @@ final class StatusCollector implements MultiCollector {
         TierStatus tier = broker.tierStatus();
         addNode(all, tier);
         addTier(all, tier);
+        addTransactions(all, broker.transactions().monitor());
         addMemory(all);
         addTopics(all);
         addGroups(all);
@@ -120,6 +122,24 @@ final class StatusCollector implements MultiCollector {
                 "mq_tier_downloaded_bytes",
                 "Bytes of segments that this node has downloaded.",
                 tier.downloadedBytes()));
+    }
+
+    private static void addTransactions(List<MetricSnapshot> all, TransactionMonitor monitor) {
+        TransactionMonitor.Unfinished unfinished = monitor.unfinished();
+        all.add(counter("mq_transactions_committed", "Transactions committed through this node.", monitor.committed()));
+        all.add(counter(
+                "mq_transactions_rolled_back",
+                "Prepared transactions rolled back through this node.",
+                monitor.rolledBack()));
+        all.add(counter("mq_transactions_failed", "Requests to commit or prepare that failed.", monitor.failed()));
+        all.add(gauge("mq_transactions_prepared", "Transactions that await their decision.", unfinished.prepared()));
+        all.add(gauge("mq_transactions_in_doubt", "Transactions prepared for a minute or more.", unfinished.inDoubt()));
+        all.add(gauge(
+                "mq_transactions_heuristic", "Forced outcomes that are not forgotten yet.", unfinished.heuristic()));
+        all.add(gauge(
+                "mq_transactions_oldest_age_seconds",
+                "Age of the oldest prepared transaction.",
+                unfinished.oldestAge().toMillis() / 1000.0));
     }
 
     private void addMemory(List<MetricSnapshot> all) {

@@ -33,7 +33,8 @@ import java.util.OptionalInt;
  * @param shard the shard to read from, if the call reads only one shard
  * @param needsLeader false if every node that accepts publishes can serve the call
  */
-public record RequestAddress(String group, List<String> topics, boolean wantsMessages, OptionalInt shard, boolean needsLeader) {
+public record RequestAddress(
+        String group, List<String> topics, boolean wantsMessages, OptionalInt shard, boolean needsLeader) {
 
     /**
      * The address of a malformed request. The choice of node does not matter, because every node rejects the request.
@@ -69,7 +70,8 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
             MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
             bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
 
-    private static final String TRANSACT = MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
+    private static final String TRANSACT =
+            MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
 
     /** The address of a transaction that needs no group coordinator. */
     private static final RequestAddress MESSAGES = new RequestAddress("", List.of(), false, OptionalInt.empty(), false);
@@ -132,7 +134,9 @@ public record RequestAddress(String group, List<String> topics, boolean wantsMes
 
     public static RequestAddress of(String method, byte[] request) {
         try {
-            return method.equals(TRANSACT) ? ofTransaction(request) : BY_METHOD.get(method).of(request);
+            return method.equals(TRANSACT)
+                    ? ofTransaction(request)
+                    : BY_METHOD.get(method).of(request);
         } catch (IOException e) {
             return ANYWHERE;
         }

@@ -9,8 +9,8 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionDescription;
+import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.broker.transaction.TransactionResult;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -39,15 +39,21 @@ public final class TransactionMessages {
     public static TransactionRequest request(TransactRequest request) {
         return new TransactionRequest(
                 request.hasId() ? Optional.of(id(request.getId())) : Optional.empty(),
-                request.getPublishesList().stream().map(TransactionMessages::publish).toList(),
+                request.getPublishesList().stream()
+                        .map(TransactionMessages::publish)
+                        .toList(),
                 request.getAcksList().stream().map(TransactionMessages::acks).toList(),
-                request.getOffsetsList().stream().map(TransactionMessages::offset).toList());
+                request.getOffsetsList().stream()
+                        .map(TransactionMessages::offset)
+                        .toList());
     }
 
     public static TransactionRequest request(PrepareTransactionRequest request) {
         return new TransactionRequest(
                 request.hasId() ? Optional.of(id(request.getId())) : Optional.empty(),
-                request.getPublishesList().stream().map(TransactionMessages::publish).toList(),
+                request.getPublishesList().stream()
+                        .map(TransactionMessages::publish)
+                        .toList(),
                 request.getAcksList().stream().map(TransactionMessages::acks).toList(),
                 List.of());
     }
@@ -60,7 +66,9 @@ public final class TransactionMessages {
         return new TransactionRequest.Publish(
                 publish.getTopic(),
                 publish.hasPartition() ? OptionalInt.of(publish.getPartition()) : OptionalInt.empty(),
-                publish.getMessagesList().stream().map(TransactionMessages::record).toList(),
+                publish.getMessagesList().stream()
+                        .map(TransactionMessages::record)
+                        .toList(),
                 publish.hasBatch() ? Optional.of(batch(publish.getBatch().toByteString())) : Optional.empty(),
                 switch (publish.getDueCase()) {
                     case DELIVER_AT -> RecordMessages.due(publish.getDeliverAt());
@@ -98,9 +106,11 @@ public final class TransactionMessages {
                 offset.getMetadata());
     }
 
-    public static TransactResponse toProto(TransactionResult result) {
-        TransactResponse.Builder response = TransactResponse.newBuilder().setDuplicate(result.isDuplicate()).setTimestamp(Times.toProto(result.time()));
-        for (TransactionResult.Stored stored : result.stored()) {
+    public static TransactResponse toProto(TransactionReceipt result) {
+        TransactResponse.Builder response = TransactResponse.newBuilder()
+                .setDuplicate(result.isDuplicate())
+                .setTimestamp(Times.toProto(result.time()));
+        for (TransactionReceipt.Stored stored : result.stored()) {
             response.addPublished(TransactionPublished.newBuilder()
                     .setIndex(stored.index())
                     .setPartition(stored.partition())
@@ -115,7 +125,8 @@ public final class TransactionMessages {
     }
 
     public static ListTransactionsResponse toProto(Page<TransactionDescription> page) {
-        ListTransactionsResponse.Builder response = ListTransactionsResponse.newBuilder().setNextPageToken(page.nextToken());
+        ListTransactionsResponse.Builder response =
+                ListTransactionsResponse.newBuilder().setNextPageToken(page.nextToken());
         for (TransactionDescription each : page.items()) {
             response.addTransactions(io.mq.proto.TransactionDescription.newBuilder()
                     .setXid(each.xid())

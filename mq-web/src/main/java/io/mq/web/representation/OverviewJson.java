@@ -201,7 +201,16 @@ public final class OverviewJson {
             @Schema(enumeration = {"critical", "warning", "info"})
             String severity,
 
-            @Schema(enumeration = {"no_leader", "node_silent", "node_problem", "group_problem", "dead_letters", "lag"})
+            @Schema(
+                    enumeration = {
+                        "no_leader",
+                        "node_silent",
+                        "node_problem",
+                        "transaction_in_doubt",
+                        "group_problem",
+                        "dead_letters",
+                        "lag"
+                    })
             String kind,
 
             String text,

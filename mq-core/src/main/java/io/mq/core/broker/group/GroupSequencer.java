@@ -23,7 +23,7 @@ public final class GroupSequencer {
      * @param submission validates and submits the commit. If it runs immediately, its exceptions are thrown to the
      *     caller; otherwise they fail the future
      */
-    <R> CompletableFuture<R> commit(String group, Supplier<CompletableFuture<R>> submission) {
+    public <R> CompletableFuture<R> commit(String group, Supplier<CompletableFuture<R>> submission) {
         return submit(group, submission, false);
     }
 
@@ -33,7 +33,7 @@ public final class GroupSequencer {
      * @param submission submits the change and returns a future that completes when the group's members have been
      *     notified
      */
-    <R> CompletableFuture<R> change(String group, Supplier<CompletableFuture<R>> submission) {
+    public <R> CompletableFuture<R> change(String group, Supplier<CompletableFuture<R>> submission) {
         return submit(group, submission, true)
                 .whenComplete(
                         (done, failure) -> changes.computeIfPresent(group, (key, change) -> orNullIfDone(change)));

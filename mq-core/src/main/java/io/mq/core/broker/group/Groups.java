@@ -173,13 +173,7 @@ public final class Groups {
             OptionalLong generation,
             Consumer<PartitionId> requirement) {
         PartitionId id = Catalog.require(topic, partition);
-        if (metadata.length() > limits.metadataCharsMax()) {
-            throw Limits.reached(
-                    "metadata of %d characters".formatted(metadata.length()),
-                    limits.metadataCharsMax(),
-                    "mq.limits.metadata-chars-max");
-        }
-        limiter.requireCapacityFor(group);
+        requireRoomForOffset(group, metadata);
         Instant now = Instant.ofEpochMilli(clock.millis());
         return sequencer.commit(group, () -> {
             requirement.accept(id);
@@ -207,6 +201,17 @@ public final class Groups {
         requireValidName(request.group());
         limiter.requireCapacityFor(request.group());
         return seeker.seek(request);
+    }
+
+    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if the metadata is too long, or a new group does not fit */
+    public void requireRoomForOffset(String group, String metadata) {
+        if (metadata.length() > limits.metadataCharsMax()) {
+            throw Limits.reached(
+                    "metadata of %d characters".formatted(metadata.length()),
+                    limits.metadataCharsMax(),
+                    "mq.limits.metadata-chars-max");
+        }
+        limiter.requireCapacityFor(group);
     }
 
     public void requireValidName(String group) {

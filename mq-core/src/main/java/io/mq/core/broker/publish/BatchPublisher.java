@@ -112,7 +112,8 @@ public final class BatchPublisher {
         return appender.append(topic, partition, batch, due);
     }
 
-    private void requireValid(Topic topic, RecordBatch batch) {
+    /** @throws BrokerException {@link Reason#INVALID_BATCH} if the topic does not accept the batch */
+    public void requireValid(Topic topic, RecordBatch batch) {
         if (batch.sizeInBytes() > limits.batchBytesMax()) {
             throw refused(
                     "batch: found %d bytes, at most %d are allowed; send smaller batches or raise mq.limits.message-bytes-max"

@@ -1,16 +1,185 @@
 package io.mq.core.broker.transaction;
 
+import io.mq.core.broker.publish.Appender;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.transaction.CommitProtocol.Outcome;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
-/** The entry point for transactions. */
+/** The entry point for transactions. Thread-safe and non-blocking. */
 public final class TransactionOperations {
-    public CompletableFuture<TransactionResult> transact(String user, TransactionRequest request) { throw new UnsupportedOperationException(); }
-    public CompletableFuture<Void> prepare(String user, String xid, TransactionRequest request) { throw new UnsupportedOperationException(); }
-    public CompletableFuture<TransactionState> abort(String user, RequestId id) { throw new UnsupportedOperationException(); }
-    public CompletableFuture<TransactionState> decide(String xid, boolean isCommit, boolean isForced, Consumer<String> ownerCheck) { throw new UnsupportedOperationException(); }
-    public CompletableFuture<Void> forget(String xid, Consumer<String> ownerCheck) { throw new UnsupportedOperationException(); }
-    public CompletableFuture<List<TransactionDescription>> list(Predicate<String> isOwnerListed, Predicate<String> isTopicVisible) { throw new UnsupportedOperationException(); }
+
+    private final TransactionPlanner planner;
+    private final OffsetGuard offsetGuard;
+    private final CommitProtocol protocol;
+    private final TransactionRecovery recovery;
+    private final TransactionMonitor monitor;
+    private final PreparedTransactions prepared;
+    private final InstantSource clock;
+    private final RandomGenerator random;
+
+    /** Random, so that no other node and no later start uses the same attempt ids. */
+    private final String attemptPrefix;
+
+    private final AtomicLong attempts = new AtomicLong();
+
+    /**
+     * Recovery needs an id to fence, so this node lends one to each two-phase commit that has none. It reuses the
+     * transactors, because the shards remember each of them.
+     */
+    private final Queue<RequestId> spareIds = new ConcurrentLinkedQueue<>();
+
+    /** @param queries builds listings, which take too long for the thread that applies commands */
+    public TransactionOperations(
+            Shards shards,
+            TransactionPlanner planner,
+            OffsetGuard offsetGuard,
+            Appender appender,
+            Executor queries,
+            BrokerPlatform platform) {
+        this(
+                shards,
+                planner,
+                offsetGuard,
+                new CommitProtocol(shards, appender, platform.clock(), CommitProtocol.Retries.TIMED),
+                queries,
+                platform.clock(),
+                platform.random());
+    }
+
+    TransactionOperations(
+            Shards shards,
+            TransactionPlanner planner,
+            OffsetGuard offsetGuard,
+            CommitProtocol protocol,
+            Executor queries,
+            InstantSource clock,
+            RandomGenerator random) {
+        this.planner = planner;
+        this.offsetGuard = offsetGuard;
+        this.protocol = protocol;
+        this.recovery = new TransactionRecovery(shards, protocol);
+        this.monitor = new TransactionMonitor(shards, clock);
+        this.prepared = new PreparedTransactions(shards, protocol, monitor, queries);
+        this.clock = clock;
+        this.random = random;
+        this.attemptPrefix = Long.toHexString(random.nextLong()) + "-";
+    }
+
+    public PreparedTransactions prepared() {
+        return prepared;
+    }
+
+    public TransactionMonitor monitor() {
+        return monitor;
+    }
+
+    /** Recovers interrupted transactions and looks for those in doubt. Call once a second, from one thread at a time. */
+    public void step() {
+        recovery.step();
+        monitor.measure();
+    }
+
+    /** Commits all parts of a transaction, or none. */
+    public CompletableFuture<TransactionReceipt> transact(String user, TransactionRequest request) {
+        return run(user, "", request);
+    }
+
+    /** Checks and stores a transaction, which {@link PreparedTransactions#decide} completes. */
+    public CompletableFuture<Void> prepare(String user, String xid, TransactionRequest request) {
+        PreparedTransactions.requireValid(xid);
+        return run(user, xid, request).thenAccept(receipt -> {});
+    }
+
+    /** Returns the outcome of a request. If the request has not taken effect, it never will. */
+    public CompletableFuture<TransactionState> abort(String user, RequestId id) {
+        return protocol.abort(id.of(user)).thenApply(status -> TransactionState.of(status, false));
+    }
+
+    private CompletableFuture<TransactionReceipt> run(String user, String xid, TransactionRequest request) {
+        Optional<RequestId> id = request.id().map(given -> given.of(user));
+        return planner.awaitMetadata(request)
+                .thenCompose(known -> {
+                    Instant now = Instant.ofEpochMilli(clock.millis());
+                    // Look for a duplicate first. Its parts may have become invalid, and a recreated topic may have
+                    // moved its coordinator.
+                    Optional<TransactionStatus> earlier = id.flatMap(protocol::findSuccess);
+                    if (earlier.isPresent()) {
+                        return protocol.duplicate(id.orElseThrow(), earlier.get())
+                                .thenApply(outcome -> receipt(xid, outcome, List.of(), now));
+                    }
+                    TransactionPlan plan = planner.plan(request, now);
+                    if (!xid.isEmpty()) {
+                        prepared.requireUnused(xid, plan.coordinator());
+                    }
+                    Supplier<CompletableFuture<Outcome>> commit = () -> attempt(user, xid, id, plan, now);
+                    return (request.offsets().isEmpty()
+                                    ? commit.get()
+                                    : offsetGuard.whenCommittable(
+                                            request.offsets(),
+                                            plan.participants().isEmpty(),
+                                            commit))
+                            .thenApply(outcome -> receipt(xid, outcome, plan.stored(outcome.results()), now));
+                })
+                .whenComplete((receipt, failure) -> {
+                    if (failure != null) {
+                        monitor.countFailure();
+                    }
+                });
+    }
+
+    private CompletableFuture<Outcome> attempt(
+            String user, String xid, Optional<RequestId> id, TransactionPlan plan, Instant now) {
+        List<Integer> participants = plan.participants();
+        if (id.isEmpty() && !participants.isEmpty()) {
+            RequestId lent =
+                    Objects.requireNonNullElseGet(spareIds.poll(), () -> new RequestId(random.nextLong() | 1, 1));
+            return attempt(user, xid, Optional.of(lent), plan, now)
+                    .whenComplete(
+                            (outcome, failure) -> spareIds.add(new RequestId(lent.transactor(), lent.sequence() + 1)));
+        }
+        TransactionHeader header = new TransactionHeader(
+                attemptPrefix + attempts.incrementAndGet(),
+                id.map(RequestId::transactor).orElse(TransactionHeader.NO_TRANSACTOR),
+                id.map(RequestId::sequence).orElse(0L),
+                xid,
+                user,
+                Optional.empty(),
+                participants);
+        return protocol.run(header, plan, now.toEpochMilli());
+    }
+
+    private TransactionReceipt receipt(
+            String xid, Outcome outcome, List<TransactionReceipt.Stored> stored, Instant now) {
+        TransactionState state = TransactionState.of(outcome.status(), false);
+        if (state == TransactionState.ROLLED_BACK) {
+            throw BrokerException.of(
+                    Reason.TRANSACTION_ROLLED_BACK,
+                    "the transaction was aborted or refused, and none of it took effect; run it again with a higher sequence number");
+        }
+        if (state == TransactionState.PREPARED && xid.isEmpty()) {
+            throw Bounds.invalid(
+                    "sequence", "belongs to a prepared transaction; use a higher number for each transaction");
+        }
+        if (!outcome.isDuplicate()) {
+            monitor.count(outcome.status());
+        }
+        return new TransactionReceipt(outcome.isDuplicate(), stored, now);
+    }
 }

@@ -27,13 +27,20 @@ public record TransactionRequest(
         requireAtMost("publishes", publishes.size(), ENTRIES_MAX);
         requireAtMost("acks", acks.size(), ENTRIES_MAX);
         requireAtMost("offsets", offsets.size(), ENTRIES_MAX);
-        requireAtMost("messages", publishes.stream().mapToInt(each -> each.records.size()).sum(), MESSAGES_MAX);
-        requireAtMost("tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
+        requireAtMost(
+                "messages",
+                publishes.stream().mapToInt(each -> each.records.size()).sum(),
+                MESSAGES_MAX);
+        requireAtMost(
+                "tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
     }
 
     private static void requireAtMost(String field, int count, int max) {
         if (count > max) {
-            throw Bounds.invalid(field, "may have at most %d entries in one transaction, found %d; commit more often".formatted(max, count));
+            throw Bounds.invalid(
+                    field,
+                    "may have at most %d entries in one transaction, found %d; commit more often"
+                            .formatted(max, count));
         }
     }
 
@@ -42,14 +49,16 @@ public record TransactionRequest(
      *
      * @param partition empty to choose by key or round-robin
      */
-    public record Publish(String topic, OptionalInt partition, List<Record> records, Optional<RecordBatch> batch, Due due) {
+    public record Publish(
+            String topic, OptionalInt partition, List<Record> records, Optional<RecordBatch> batch, Due due) {
 
         public Publish {
             if (records.isEmpty() == batch.isEmpty()) {
                 throw Bounds.invalid("publishes", "must each have either messages or a batch");
             }
             if (batch.isPresent() && batch.get().producerId() != 0) {
-                throw Bounds.invalid("batch", "must have no producer_id in a transaction: the transaction's id prevents duplicates");
+                throw Bounds.invalid(
+                        "batch", "must have no producer_id in a transaction: the transaction's id prevents duplicates");
             }
         }
 
@@ -58,12 +67,15 @@ public record TransactionRequest(
         }
 
         public long sizeInBytes() {
-            return batch.isPresent() ? batch.get().sizeInBytes() : records.stream().mapToLong(Record::sizeInBytes).sum();
+            return batch.isPresent()
+                    ? batch.get().sizeInBytes()
+                    : records.stream().mapToLong(Record::sizeInBytes).sum();
         }
     }
 
     public record Acks(String topic, String group, List<String> tokens) {}
 
     /** @param generation the generation of the consumer's assignment; empty for a consumer that knows none */
-    public record Offset(String topic, String group, int partition, long offset, OptionalLong generation, String metadata) {}
+    public record Offset(
+            String topic, String group, int partition, long offset, OptionalLong generation, String metadata) {}
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param isDuplicate whether an earlier request with the same id had committed it
  * @param stored empty for a duplicate, and if a participant has not confirmed its commit yet
  */
-public record TransactionResult(boolean isDuplicate, List<Stored> stored, Instant time) {
+public record TransactionReceipt(boolean isDuplicate, List<Stored> stored, Instant time) {
 
     /**
      * Where a batch was stored.

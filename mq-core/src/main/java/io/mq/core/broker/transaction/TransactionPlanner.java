@@ -1,0 +1,215 @@
+package io.mq.core.broker.transaction;
+
+import io.mq.batch.Partitioner;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.core.broker.publish.Appender;
+import io.mq.core.broker.publish.BatchPublisher;
+import io.mq.core.broker.publish.Publisher;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.transaction.TransactionPlan.PlannedBatch;
+import io.mq.core.broker.transaction.TransactionRequest.Acks;
+import io.mq.core.broker.transaction.TransactionRequest.Offset;
+import io.mq.core.broker.transaction.TransactionRequest.Publish;
+import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.Queues;
+import io.mq.core.queue.StateMemory;
+import io.mq.core.queue.Token;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.StateView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Validates a transaction's publishes and acks, chooses their partitions, and divides all parts among the shards.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class TransactionPlanner {
+
+    private final Shards shards;
+    private final StateView state;
+    private final Publisher publisher;
+    private final BatchPublisher batchPublisher;
+    private final Appender appender;
+    private final StateMemory queueMemory;
+    private final Partitioner partitioner = new Partitioner();
+
+    public TransactionPlanner(
+            Shards shards,
+            Publisher publisher,
+            BatchPublisher batchPublisher,
+            Appender appender,
+            StateMemory queueMemory) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.publisher = publisher;
+        this.batchPublisher = batchPublisher;
+        this.appender = appender;
+        this.queueMemory = queueMemory;
+    }
+
+    /** Catches up if the request names something that the client may just have created through another node. */
+    CompletableFuture<Void> awaitMetadata(TransactionRequest request) {
+        return shards.count() == 1 || isKnown(request) ? CompletableFuture.completedFuture(null) : shards.caughtUp();
+    }
+
+    private boolean isKnown(TransactionRequest request) {
+        return request.publishes().stream()
+                        .allMatch(each -> isKnown(each.topic(), each.partition().orElse(0)))
+                && request.offsets().stream()
+                        .allMatch(each -> isKnown(each.topic(), each.partition()) && state.hasGroup(each.group()))
+                && request.acks().stream()
+                        .allMatch(each -> isKnown(each.topic(), 0)
+                                && state.settings(each.group()).isQueue());
+    }
+
+    private boolean isKnown(String topic, int partition) {
+        return state.topic(topic)
+                .filter(found -> partition < found.partitions())
+                .isPresent();
+    }
+
+    /** @throws BrokerException if a part is invalid, or if there is no room for the messages */
+    TransactionPlan plan(TransactionRequest request, Instant now) {
+        Draft draft = new Draft();
+        request.offsets().forEach(draft::add);
+        request.acks().forEach(draft::add);
+        for (int index = 0; index < request.publishes().size(); index++) {
+            draft.add(index, request.publishes().get(index), now);
+        }
+        return draft.toPlan();
+    }
+
+    private Map<PartitionId, RecordBatch> batchesOf(Topic topic, Publish publish) {
+        int unkeyed = publish.partition().orElseGet(() -> partitioner.choose(Optional.empty(), topic.partitions()));
+        PartitionId partition = Catalog.require(topic, unkeyed);
+        if (publish.batch().isPresent()) {
+            batchPublisher.requireValid(topic, publish.batch().get());
+            return Map.of(partition, publish.batch().get());
+        }
+        Map<PartitionId, List<Record>> records = new HashMap<>();
+        for (Record record : publish.records()) {
+            publisher.requireWithinLimits(topic, record);
+            boolean isByKey = publish.partition().isEmpty() && record.key().isPresent();
+            PartitionId target =
+                    isByKey ? topic.partition(partitioner.choose(record.key(), topic.partitions())) : partition;
+            records.computeIfAbsent(target, any -> new ArrayList<>()).add(record);
+        }
+        Map<PartitionId, RecordBatch> batches = new TreeMap<>();
+        records.forEach((target, some) -> batches.put(target, RecordBatch.of(some)));
+        return batches;
+    }
+
+    /** The parts of one shard. */
+    private final class ShardDraft {
+        final List<BatchPart> batches = new ArrayList<>();
+        final Map<QueueId, Set<Ack>> acks = new LinkedHashMap<>();
+        final List<OffsetPart> offsets = new ArrayList<>();
+
+        TransactionParts toParts() {
+            List<AckPart> ackParts = new ArrayList<>(acks.size());
+            acks.forEach((queue, messages) -> ackParts.add(
+                    new AckPart(queue, state.settings(queue.group()).retries(), List.copyOf(messages))));
+            return new TransactionParts(batches, ackParts, offsets);
+        }
+    }
+
+    private final class Draft {
+        /** By shard number. The first entry is the coordinator. */
+        private final Map<Integer, ShardDraft> byShard = new LinkedHashMap<>();
+
+        private final List<PlannedBatch> batches = new ArrayList<>();
+        private long bytes;
+
+        private ShardDraft shard(int number) {
+            return byShard.computeIfAbsent(number, any -> new ShardDraft());
+        }
+
+        void add(Offset offset) {
+            Topic topic = state.requireTopic(offset.topic());
+            PartitionId partition = Catalog.require(topic, offset.partition());
+            addBytes(offset.group().length() + offset.metadata().length());
+            shard(topic.shardOf(offset.partition()))
+                    .offsets
+                    .add(new OffsetPart(
+                            offset.group(), partition, offset.offset(), offset.metadata(), offset.generation()));
+        }
+
+        void add(Acks acks) {
+            Topic topic = state.requireTopic(acks.topic());
+            Queues.requireQueue(state, acks.group());
+            addBytes(acks.tokens().size() * 2 * Long.BYTES);
+            for (String text : acks.tokens()) {
+                Token token = Token.parse(text, topic);
+                shard(topic.shardOf(token.partition().partition()))
+                        .acks
+                        .computeIfAbsent(new QueueId(acks.group(), token.partition()), any -> new LinkedHashSet<>())
+                        .add(new Ack(token.offset(), token.leaseId()));
+            }
+        }
+
+        void add(int index, Publish publish, Instant now) {
+            Topic topic = state.requireTopic(publish.topic());
+            appender.requireAvailable(Optional.empty());
+            Duration delay = publish.due().from(now);
+            if (!delay.isZero()) {
+                queueMemory.requireMemoryToSchedule();
+            }
+            if (byShard.isEmpty() && publish.partition().isEmpty()) {
+                // Only the coordinator recognizes a retry, so it must not depend on round-robin or the partition count.
+                byShard.put(topic.shardOf(0), new ShardDraft());
+            }
+            batchesOf(topic, publish).forEach((partition, batch) -> {
+                addBytes(batch.sizeInBytes());
+                PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
+                int shard = topic.shardOf(partition.partition());
+                List<BatchPart> parts = shard(shard).batches;
+                batches.add(new PlannedBatch(index, shard, parts.size()));
+                parts.add(new BatchPart(log, now.plus(delay).toEpochMilli(), appender.storable(topic, log, batch)));
+            });
+        }
+
+        private void addBytes(int more) {
+            bytes += more;
+            int max = batchPublisher.batchBytesMax();
+            if (bytes > max) {
+                throw BrokerException.of(
+                        Reason.MESSAGE_TOO_LARGE,
+                        "the transaction has more than %d bytes; commit more often or raise mq.limits.message-bytes-max"
+                                .formatted(max),
+                        Map.of("field", "request", "max", Integer.toString(max)));
+            }
+        }
+
+        TransactionPlan toPlan() {
+            if (byShard.isEmpty()) {
+                throw Bounds.invalid("request", "must have at least one message, token or offset");
+            }
+            Map<Integer, TransactionParts> parts = new TreeMap<>();
+            byShard.forEach((shard, draft) -> parts.put(shard, draft.toParts()));
+            return new TransactionPlan(byShard.keySet().iterator().next(), parts, batches);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.mq.core.broker.transaction;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.state.TransactionRow;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Completes the two-phase commits that a failed node has left behind, in the shards that this node leads. Every step is
+ * safe even if that node is only slow, or if two nodes believe that they lead.
+ */
+final class TransactionRecovery {
+
+    private static final Logger LOG = System.getLogger(TransactionRecovery.class.getName());
+
+    /** The steps for which a participant waits. Recovery rolls a slow transaction back, so this outlasts an election. */
+    static final int PARTICIPANT_STEPS = 10;
+
+    /** The steps for which a decision waits. Passing it on twice is harmless, so this only avoids needless commands. */
+    private static final int DECISION_STEPS = 1;
+
+    /** Keeps a large recovery from filling the journals' memory. */
+    private static final int RUNNING_MAX = 256;
+
+    private record Key(int shard, String id) {}
+
+    private final Shards shards;
+    private final CommitProtocol protocol;
+    private final Set<Key> running = ConcurrentHashMap.newKeySet();
+
+    /** The steps for which each row has waited. Counting steps avoids comparing the clocks of two nodes. */
+    private Map<Key, Integer> waited = Map.of();
+
+    TransactionRecovery(Shards shards, CommitProtocol protocol) {
+        this.shards = shards;
+        this.protocol = protocol;
+    }
+
+    /** Must be called once a second, by one thread at a time. */
+    void step() {
+        Map<Key, Integer> waiting = new HashMap<>();
+        for (Shard shard : shards.all()) {
+            for (TransactionRow row : shard.state().transactions().all()) {
+                if (!needsRecovery(row)) {
+                    continue;
+                }
+                Key key = new Key(shard.number(), row.id());
+                int steps = waited.getOrDefault(key, 0);
+                waiting.put(key, steps + 1);
+                boolean isDue = steps >= (row.header().isCoordinator() ? DECISION_STEPS : PARTICIPANT_STEPS);
+                if (isDue && shard.leadership().isLeading() && running.size() < RUNNING_MAX && running.add(key)) {
+                    var unused = recover(shard, row).whenComplete((done, failure) -> running.remove(key));
+                }
+            }
+        }
+        waited = waiting;
+    }
+
+    /** Once the coordinator has a row, its leader is responsible for the participants. */
+    private boolean needsRecovery(TransactionRow row) {
+        return row.header()
+                .coordinator()
+                .map(number -> shards.all()
+                        .get(number)
+                        .state()
+                        .transactions()
+                        .find(row.id())
+                        .filter(found -> !found.header().participants().isEmpty())
+                        .isEmpty())
+                .orElseGet(
+                        () -> !row.isPrepared() && !row.header().participants().isEmpty());
+    }
+
+    private CompletableFuture<Void> recover(Shard shard, TransactionRow row) {
+        if (!row.header().isCoordinator()) {
+            return protocol.resolve(row.header(), List.of(shard.number()))
+                    .thenAccept(status -> log(shard, row, status));
+        }
+        return protocol.finish(shard, row.header(), row.status()).thenAccept(confirmed -> {
+            if (!confirmed.isEmpty()) {
+                log(shard, row, row.status());
+            }
+        });
+    }
+
+    private static void log(Shard shard, TransactionRow row, TransactionStatus status) {
+        LOG.log(
+                Level.INFO,
+                "Shard {0} has recovered the interrupted transaction {1}: {2}",
+                shard.number(),
+                row.header().xid().isEmpty() ? row.id() : row.header().xid(),
+                status);
+    }
+}
