@@ -133,7 +133,7 @@ public abstract class MqDestination implements Destination, Referenceable, Seria
     @Override
     public Reference getReference() {
         Class<?> type = this instanceof Queue ? MqQueue.class : MqTopic.class;
-        return new Reference(type.getName(), new StringRefAddr("name", name), MqObjectFactory.class.getName(), null);
+        return new Reference(type.getName(), new StringRefAddr("address", name), MqObjectFactory.class.getName(), null);
     }
 
     @Override

@@ -1,26 +1,17 @@
 package io.mq.jms.internal.context;
 
+import io.mq.jms.internal.spi.ConsumerExtras;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageListener;
 
-/** A {@link JMSConsumer} over a classic consumer, which must also be a {@link BodyReceiver}. */
+/** A {@link JMSConsumer} over a classic consumer. */
 final class ContextConsumer implements JMSConsumer {
 
-    /** Shows each message to the context first, so that the listener can acknowledge through the context. */
-    private record Tracking(MqContext context, MessageListener listener) implements MessageListener {
-        @Override
-        public void onMessage(Message message) {
-            listener.onMessage(context.delivered(message));
-        }
-    }
-
-    private final MqContext context;
     private final MessageConsumer consumer;
 
-    ContextConsumer(MqContext context, MessageConsumer consumer) {
-        this.context = context;
+    ContextConsumer(MessageConsumer consumer) {
         this.consumer = consumer;
     }
 
@@ -31,27 +22,27 @@ final class ContextConsumer implements JMSConsumer {
 
     @Override
     public MessageListener getMessageListener() {
-        return Unchecked.call(consumer::getMessageListener) instanceof Tracking tracking ? tracking.listener() : null;
+        return Unchecked.call(() -> consumer.getMessageListener());
     }
 
     @Override
     public void setMessageListener(MessageListener listener) {
-        Unchecked.run(() -> consumer.setMessageListener(listener == null ? null : new Tracking(context, listener)));
+        Unchecked.run(() -> consumer.setMessageListener(listener));
     }
 
     @Override
     public Message receive() {
-        return context.delivered(Unchecked.call(() -> consumer.receive()));
+        return Unchecked.call(() -> consumer.receive());
     }
 
     @Override
     public Message receive(long timeoutMillis) {
-        return context.delivered(Unchecked.call(() -> consumer.receive(timeoutMillis)));
+        return Unchecked.call(() -> consumer.receive(timeoutMillis));
     }
 
     @Override
     public Message receiveNoWait() {
-        return context.delivered(Unchecked.call(() -> consumer.receiveNoWait()));
+        return Unchecked.call(() -> consumer.receiveNoWait());
     }
 
     @Override
@@ -61,10 +52,7 @@ final class ContextConsumer implements JMSConsumer {
 
     @Override
     public <T> T receiveBody(Class<T> type, long timeoutMillis) {
-        return Unchecked.call(() -> {
-        Message message = context.delivered(((BodyReceiver) consumer).receiveWithBody(type, timeoutMillis));
-        return message == null ? null : BodyReceiver.bodyOf(message, type);
-        });
+        return Unchecked.call(() -> ((ConsumerExtras) consumer).receiveBody(type, timeoutMillis));
     }
 
     @Override

@@ -87,7 +87,8 @@ final class ContextProducer extends MessageTemplate {
     @Override
     public JMSProducer setDeliveryMode(int deliveryMode) {
         if (deliveryMode != DeliveryMode.PERSISTENT && deliveryMode != DeliveryMode.NON_PERSISTENT) {
-            throw new JMSRuntimeException("the delivery mode is " + deliveryMode + ", expected PERSISTENT or NON_PERSISTENT");
+            throw new JMSRuntimeException(
+                    "the delivery mode is " + deliveryMode + ", expected PERSISTENT or NON_PERSISTENT");
         }
         this.deliveryMode = deliveryMode;
         return this;

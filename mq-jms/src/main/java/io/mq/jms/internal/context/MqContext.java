@@ -1,5 +1,6 @@
 package io.mq.jms.internal.context;
 
+import io.mq.jms.internal.spi.SessionExtras;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionMetaData;
@@ -45,9 +46,6 @@ public class MqContext implements JMSContext {
     private volatile Session session;
     private volatile MessageProducer producer;
     private volatile boolean autoStart = true;
-
-    /** The classic API acknowledges a session's messages through any one of them. */
-    private volatile Message lastDelivered;
 
     /** Takes ownership of the connection, and closes it if the session mode is not valid. */
     public MqContext(Connection connection, int sessionMode) {
@@ -100,15 +98,8 @@ public class MqContext implements JMSContext {
         return producer;
     }
 
-    final Message delivered(Message message) {
-        if (message != null && sessionMode == CLIENT_ACKNOWLEDGE) {
-            lastDelivered = message;
-        }
-        return message;
-    }
-
     private JMSConsumer consumer(Unchecked.Call<MessageConsumer> creation) {
-        JMSConsumer consumer = new ContextConsumer(this, Unchecked.call(creation));
+        JMSConsumer consumer = new ContextConsumer(Unchecked.call(creation));
         if (autoStart) {
             Unchecked.run(connection::start);
         }
@@ -139,10 +130,7 @@ public class MqContext implements JMSContext {
 
     @Override
     public void acknowledge() {
-        requireOpen();
-        if (lastDelivered != null) {
-            Unchecked.run(lastDelivered::acknowledge);
-        }
+        Unchecked.run(() -> ((SessionExtras) session()).acknowledge());
     }
 
     @Override

@@ -1,2 +1,2 @@
-/** A read-only JNDI context, and the configuration of its connection factories from text. */
+/** A read-only JNDI context, and the URLs of its connection factories. */
 package io.mq.jms.internal.jndi;

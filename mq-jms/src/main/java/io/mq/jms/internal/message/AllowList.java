@@ -15,7 +15,8 @@ public final class AllowList {
     private static final Set<String> DEFAULT_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util");
 
     private static final Set<String> DEFAULT_CLASSES = Set.of("java.sql.Date", "java.sql.Time", "java.sql.Timestamp");
-    private static final Pattern ENTRY = Pattern.compile("\\*|\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}.]*");
+    private static final Pattern ENTRY =
+            Pattern.compile("\\*|\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}.]*");
 
     private final List<String> entries;
 
@@ -38,7 +39,7 @@ public final class AllowList {
             }
             String entry = item.strip().replaceFirst("\\.\\*{0,2}$", "");
             if (!ENTRY.matcher(entry).matches()) {
-                throw new IllegalArgumentException("deserializationAllowList has the entry '" + item
+                throw new IllegalArgumentException("allowedClasses has the entry '" + item
                         + "', expected packages, classes or *, separated by commas");
             }
             entries.add(entry);

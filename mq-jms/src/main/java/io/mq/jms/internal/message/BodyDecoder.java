@@ -29,9 +29,10 @@ final class BodyDecoder {
                 case Wire.OBJECT -> new MqObjectMessage(payload, allowList);
                 case Wire.NO_BODY -> payload.length == 0 ? new MqMessage() : new MqBytesMessage(payload);
                 case Wire.NULL_TEXT -> new MqTextMessage(payload.length == 0 ? null : text(payload, UTF_8));
-                default -> TEXTUAL.matcher(mediaType(contentType)).matches()
-                        ? new MqTextMessage(text(payload, charset(contentType)))
-                        : new MqBytesMessage(payload);
+                default ->
+                    TEXTUAL.matcher(mediaType(contentType)).matches()
+                            ? new MqTextMessage(text(payload, charset(contentType)))
+                            : new MqBytesMessage(payload);
             };
         } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
             return new MqBytesMessage(payload);

@@ -21,15 +21,21 @@ final class Conversions {
     }
 
     static short asShort(Object value) throws MessageFormatException {
-        return value instanceof Short || value instanceof Byte ? ((Number) value).shortValue() : Short.parseShort(text(value, "short"));
+        return value instanceof Short || value instanceof Byte
+                ? ((Number) value).shortValue()
+                : Short.parseShort(text(value, "short"));
     }
 
     static int asInt(Object value) throws MessageFormatException {
-        return value instanceof Integer || value instanceof Short || value instanceof Byte ? ((Number) value).intValue() : Integer.parseInt(text(value, "int"));
+        return value instanceof Integer || value instanceof Short || value instanceof Byte
+                ? ((Number) value).intValue()
+                : Integer.parseInt(text(value, "int"));
     }
 
     static long asLong(Object value) throws MessageFormatException {
-        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte ? ((Number) value).longValue() : Long.parseLong(text(value, "long"));
+        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte
+                ? ((Number) value).longValue()
+                : Long.parseLong(text(value, "long"));
     }
 
     static float asFloat(Object value) throws MessageFormatException {
@@ -37,7 +43,9 @@ final class Conversions {
     }
 
     static double asDouble(Object value) throws MessageFormatException {
-        return value instanceof Double || value instanceof Float ? ((Number) value).doubleValue() : Double.parseDouble(text(value, "double"));
+        return value instanceof Double || value instanceof Float
+                ? ((Number) value).doubleValue()
+                : Double.parseDouble(text(value, "double"));
     }
 
     static char asChar(Object value) throws MessageFormatException {
@@ -94,7 +102,8 @@ final class Conversions {
     }
 
     private static MessageFormatException mismatch(Object value, String wanted) {
-        return new MessageFormatException("a value of type %s cannot be read as %s; read it as its own type or as an object"
-                .formatted(value.getClass().getSimpleName(), wanted));
+        return new MessageFormatException(
+                "a value of type %s cannot be read as %s; read it as its own type or as an object"
+                        .formatted(value.getClass().getSimpleName(), wanted));
     }
 }

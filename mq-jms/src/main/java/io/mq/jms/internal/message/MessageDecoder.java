@@ -49,7 +49,9 @@ public final class MessageDecoder {
         MqMessage message = BodyDecoder.decode(bodyType, content.payloadBytes(), allowList);
         readFields(message, content, appendedAt);
         readProperties(message, headers);
-        content.key().ifPresent(key -> message.properties.put(Wire.GROUP_ID, UTF_8.decode(key).toString()));
+        content.key()
+                .ifPresent(key ->
+                        message.properties.put(Wire.GROUP_ID, UTF_8.decode(key).toString()));
         message.setJMSDestination(destination);
         message.setDeliveryCount(deliveryCount);
         message.makeReadOnly();
@@ -118,7 +120,8 @@ public final class MessageDecoder {
             MqTopic topic = new MqTopic(address.substring(TOPIC_SCHEME.length()));
             return topic.isTemporary() ? new MqTemporaryTopic(topic.getName(), temporaryOwner) : topic;
         }
-        MqQueue queue = new MqQueue(address.startsWith(QUEUE_SCHEME) ? address.substring(QUEUE_SCHEME.length()) : address);
+        MqQueue queue =
+                new MqQueue(address.startsWith(QUEUE_SCHEME) ? address.substring(QUEUE_SCHEME.length()) : address);
         return queue.isTemporary() ? new MqTemporaryQueue(queue.getName(), temporaryOwner) : queue;
     }
 }

@@ -2,8 +2,8 @@ package io.mq.jms.internal.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.batch.Record.Header;
 import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
 import io.mq.jms.MqDestination;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -32,7 +32,10 @@ public final class MessageEncoder {
         MqMessage content = message instanceof MqMessage own ? own : ForeignMessages.copyContent(message);
         Map<String, Object> properties = content.properties;
         List<Header> headers = new ArrayList<>(USUAL_HEADERS + properties.size());
-        add(headers, properties.containsKey(Wire.CONTENT_TYPE) ? Wire.BODY_TYPE : Wire.CONTENT_TYPE, content.contentType());
+        add(
+                headers,
+                properties.containsKey(Wire.CONTENT_TYPE) ? Wire.BODY_TYPE : Wire.CONTENT_TYPE,
+                content.contentType());
         addFields(headers, message);
         addProperties(headers, properties);
         Optional<ByteBuffer> key = Optional.ofNullable(properties.get(Wire.GROUP_ID))
@@ -46,7 +49,10 @@ public final class MessageEncoder {
         add(headers, Wire.CORRELATION_ID, message.getJMSCorrelationID());
         add(headers, Wire.TYPE, message.getJMSType());
         if (message.getJMSReplyTo() != null) {
-            add(headers, Wire.REPLY_TO, MqDestination.from(message.getJMSReplyTo()).toString());
+            add(
+                    headers,
+                    Wire.REPLY_TO,
+                    MqDestination.from(message.getJMSReplyTo()).toString());
         }
         if (message.getJMSDeliveryMode() == DeliveryMode.NON_PERSISTENT) {
             add(headers, Wire.DELIVERY_MODE, Wire.NON_PERSISTENT);

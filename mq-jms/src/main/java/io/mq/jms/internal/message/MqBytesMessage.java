@@ -40,7 +40,8 @@ public final class MqBytesMessage extends MqMessage implements BytesMessage {
         requireWritable();
         int length = Math.addExact(buffer.limit(), count);
         if (length > buffer.capacity()) {
-            buffer = ByteBuffer.allocate(Math.max(length, 2 * buffer.capacity())).put(buffer.flip());
+            buffer =
+                    ByteBuffer.allocate(Math.max(length, 2 * buffer.capacity())).put(buffer.flip());
         }
         return buffer.limit(length);
     }
@@ -105,7 +106,9 @@ public final class MqBytesMessage extends MqMessage implements BytesMessage {
         int start = buffer.position();
         int length = Short.BYTES + Short.toUnsignedInt(readable(Short.BYTES).getShort(start));
         try {
-            String text = new DataInputStream(new ByteArrayInputStream(readable(length).array(), start, length)).readUTF();
+            String text = new DataInputStream(
+                            new ByteArrayInputStream(readable(length).array(), start, length))
+                    .readUTF();
             buffer.position(start + length);
             return text;
         } catch (IOException e) {

@@ -38,7 +38,8 @@ public final class MqObjectMessage extends MqMessage implements ObjectMessage {
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(object);
         } catch (IOException e) {
-            throw Conversions.formatError("cannot serialize a " + object.getClass().getName() + ": " + e, e);
+            throw Conversions.formatError(
+                    "cannot serialize a " + object.getClass().getName() + ": " + e, e);
         }
         return bytes.toByteArray();
     }

@@ -49,7 +49,7 @@ final class ObjectReader {
             refusal = "it declares larger arrays than its " + serialized.length + " bytes can fill; check the sender";
         } else if (info.serialClass() != null && !allowList.allows(info.serialClass())) {
             refusal = info.serialClass().getName() + " is not allowed; if you trust the senders, add the class or its "
-                    + "package to the connection factory's deserializationAllowList";
+                    + "package to the connection factory's allowedClasses";
         }
         return refusal == null ? ObjectInputFilter.Status.ALLOWED : ObjectInputFilter.Status.REJECTED;
     }
@@ -64,7 +64,8 @@ final class ObjectReader {
         @Override
         protected Class<?> resolveClass(ObjectStreamClass type) throws IOException, ClassNotFoundException {
             try {
-                return Class.forName(type.getName(), false, Thread.currentThread().getContextClassLoader());
+                return Class.forName(
+                        type.getName(), false, Thread.currentThread().getContextClassLoader());
             } catch (ClassNotFoundException e) {
                 return super.resolveClass(type);
             }
