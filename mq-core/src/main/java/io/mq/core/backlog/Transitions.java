@@ -144,7 +144,7 @@ final class Transitions {
     }
 
     void prepare(Ack ack, long now) {
-        slotOf(ack).ifPresent(slot -> order.move(slot, Status.PREPARED, now));
+        slotOf(ack).ifPresent(slot -> order.prepare(slot, now));
     }
 
     void commit(Ack ack, RetryPolicy retries) {

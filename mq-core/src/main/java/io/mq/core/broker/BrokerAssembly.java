@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.shard.TransactionMemory;
+import io.mq.core.state.ShardState;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
@@ -108,6 +110,8 @@ final class BrokerAssembly {
     /** Tracks the memory that metadata uses. Null until all shards have been recovered. */
     private MetadataMemory metadata;
 
+    private TransactionMemory transactionMemory;
+
     /** Null until all shards have been recovered. */
     private Tiering tiering;
 
@@ -199,13 +203,14 @@ final class BrokerAssembly {
             relays.add(relay);
             recovered.add(data(shard, opener, relay));
         }
-        metadata =
-                new MetadataMemory(recovered.stream().map(ShardData::state).toList(), memory.account(Share.METADATA));
+        List<ShardState> states = recovered.stream().map(ShardData::state).toList();
+        metadata = new MetadataMemory(states, memory.account(Share.METADATA));
+        transactionMemory = new TransactionMemory(states, memory.account(Share.TRANSACTIONS));
         List<Shard> opened = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
             ShardData data = recovered.get(shard);
             Journal journal =
-                    new BudgetedJournal(data.journal(), data.state(), memory.account(Share.JOURNAL), metadata);
+                    new BudgetedJournal(data.journal(), data.state(), memory.account(Share.JOURNAL), metadata, transactionMemory);
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, membership.isPresent());
@@ -423,6 +428,7 @@ final class BrokerAssembly {
         });
         BrokerMaintenance.repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
             metadata.measure();
+            transactionMemory.measure();
             if (metadata.isNearlyFull()) {
                 limiter.evictSomeIdle();
             }

@@ -1,6 +1,9 @@
 package io.mq.core.command;
 
+import java.util.ArrayList;
+import java.util.Optional;
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.util.List;
@@ -11,6 +14,18 @@ import java.util.List;
  * only ever removed from a transaction, so an equal count means that {@code firstIndex} is still valid.
  */
 public record EncryptPreparedCommand(String id, int batchCount, int firstIndex, List<RecordBatch> batches) implements PackedCommand<Boolean> {
+
+    /** Returns a transaction's batches after this command, or empty if the command is outdated. */
+    public Optional<List<BatchPart>> applyTo(List<BatchPart> parts) {
+        if (parts.size() != batchCount) {
+            return Optional.empty();
+        }
+        List<BatchPart> replaced = new ArrayList<>(parts);
+        for (int i = 0; i < batches.size(); i++) {
+            replaced.set(firstIndex + i, parts.get(firstIndex + i).with(batches.get(i)));
+        }
+        return Optional.of(replaced);
+    }
 
     @Override
     public CommandType type() {

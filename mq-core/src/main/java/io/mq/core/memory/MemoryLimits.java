@@ -32,11 +32,12 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
      * idle server, the queue state, large reads and the caches have been provided for.
      */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
-            Share.JOURNAL, 21,
-            Share.HTTP_REQUESTS, 11,
-            Share.HTTP_RESPONSES, 20,
+            Share.JOURNAL, 20,
+            Share.HTTP_REQUESTS, 10,
+            Share.HTTP_RESPONSES, 17,
             Share.CONNECTIONS, 16,
-            Share.BACKGROUND, 9,
+            Share.BACKGROUND, 8,
+            Share.TRANSACTIONS, 6,
             Share.METADATA, 23);
 
     /**

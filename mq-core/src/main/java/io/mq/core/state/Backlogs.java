@@ -1,5 +1,8 @@
 package io.mq.core.state;
 
+import io.mq.core.backlog.Status;
+import io.mq.core.message.RetryPolicy;
+import java.util.HashMap;
 import java.util.function.Consumer;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
@@ -169,6 +172,20 @@ public final class Backlogs implements StatePart, LogUser {
 
     void rollBack(AckPart acks, long now) {
         changeIfStored(acks.queue(), now, backlog -> backlog.rollBack(acks, now));
+    }
+
+    /** Rolls back the prepared messages that none of the given parts holds. Only an offline recovery may call this. */
+    public void rollBackAllExcept(List<AckPart> held, Function<String, RetryPolicy> retriesOf) {
+        Map<QueueId, Set<Ack>> byQueue = new HashMap<>();
+        held.forEach(part -> byQueue.computeIfAbsent(part.queue(), first -> new HashSet<>()).addAll(part.messages()));
+        byId.forEach((queue, backlog) -> {
+            for (Item item : backlog.list(Status.PREPARED, 0, Integer.MAX_VALUE)) {
+                Ack ack = new Ack(item.offset(), item.lease().orElseThrow().id());
+                if (!byQueue.getOrDefault(queue, Set.of()).contains(ack)) {
+                    rollBack(new AckPart(queue, retriesOf.apply(queue.group()), List.of(ack)), item.time());
+                }
+            }
+        });
     }
 
     private void changeIfStored(QueueId queue, long now, Consumer<Backlog> change) {

@@ -168,16 +168,13 @@ final class TransactionHandlers {
     }
 
     private boolean encrypt(EncryptPreparedCommand command) {
-        TransactionRow row = state.transactions().find(command.id()).orElse(null);
-        if (row == null || row.parts().batches().size() != command.batchCount()) {
-            return false;
-        }
-        List<BatchPart> all = new ArrayList<>(row.parts().batches());
-        List<BatchPart> replaced = all.subList(command.firstIndex(), command.firstIndex() + command.batches().size());
-        Iterator<RecordBatch> encrypted = command.batches().iterator();
-        replaced.replaceAll(part -> part.with(encrypted.next()));
-        requireStorable(replaced);
-        state.transactions().update(row.with(row.parts().withBatches(all)));
-        return true;
+        Optional<TransactionRow> encrypted = state.transactions()
+                .find(command.id())
+                .flatMap(row -> command.applyTo(row.parts().batches()).map(row.parts()::withBatches).map(row::with));
+        encrypted.ifPresent(row -> {
+            requireStorable(row.parts().batches().stream().filter(part -> part.batch().isEncrypted()).toList());
+            state.transactions().update(row);
+        });
+        return encrypted.isPresent();
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.List;
 import io.mq.core.command.TransactionParts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -93,19 +94,13 @@ public final class Transactions implements StatePart {
     /** Stores a new or changed row, or removes the row if it is no longer {@linkplain TransactionRow#isNeeded needed}. */
     void update(TransactionRow row) {
         if (row.isNeeded()) {
-            if (!byId.containsKey(row.id())) {
-                markUnsaved(row.id());
+            if (!byId.containsKey(row.id()) && !changes.isRemoved(row.id())) {
+                unsaved.add(row.id());
             }
             put(row);
             changes.put(row.id(), row);
         } else {
             find(row.id()).ifPresent(this::remove);
-        }
-    }
-
-    private void markUnsaved(String id) {
-        if (!changes.isRemoved(id)) {
-            unsaved.add(id);
         }
     }
 
@@ -138,6 +133,11 @@ public final class Transactions implements StatePart {
             preparedOffsets.merge(
                     new GroupOffset.Key(part.group(), part.partition()), sign, (a, b) -> a + b == 0 ? null : a + b);
         }
+    }
+
+    /** Drops the batches of a transaction. Only an offline recovery may call this, after it has stored them itself. */
+    public void dropBatches(String id) {
+        find(id).ifPresent(row -> update(row.with(row.parts().withBatches(List.of()))));
     }
 
     /** Drops a group's prepared acks and offsets in the matching partitions. */

@@ -177,14 +177,24 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     @Override
     public void save(StateDelta delta) throws IOException {
-        try {
-            database().transact(connection -> {
+        write(connection -> {
                 for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(delta))) {
                     table.save(connection, delta);
                 }
                 savePosition(connection, delta.applied(), delta.nextTopicId());
                 return null;
             });
+    }
+
+    private void write(DerbyDatabase.Transaction<Void> changes) throws IOException {
+        try {
+            boolean hasResidue = database().transact(connection -> {
+                changes.run(connection);
+                return PlaintextEraser.review(connection);
+            });
+            if (hasResidue) {
+                PlaintextEraser.erase(database);
+            }
         } catch (SQLException e) {
             throw DerbyFailures.ofWriting(directory, e);
         }
@@ -211,17 +221,13 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     @Override
     public void replace(StateImage image) throws IOException {
-        try {
-            database().transact(connection -> {
+        write(connection -> {
                 for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(image))) {
                     table.replace(connection, image);
                 }
                 savePosition(connection, image.applied(), image.nextTopicId());
                 return null;
             });
-        } catch (SQLException e) {
-            throw DerbyFailures.ofWriting(directory, e);
-        }
     }
 
     @Override

@@ -10,12 +10,12 @@ import java.util.Map;
 final class TransactionTable extends CheckpointTable<String, TransactionRow> {
 
     TransactionTable() {
-        super(Transactions.ROWS, 14, "transaction_row", List.of("content"), List.of("id"));
+        super(Transactions.ROWS, Schema.TRANSACTIONS, "transaction_row", List.of("content", "plain_bytes"), List.of("id"));
     }
 
     @Override
     void putValue(Parameters parameters, TransactionRow row) throws SQLException {
-        parameters.add(row.toBytes());
+        parameters.add(row.toBytes()).add(row.parts().plainBytes());
     }
 
     @Override

@@ -1,7 +1,13 @@
 -- Encoded by io.mq.core.state.TransactionRow.
 CREATE TABLE transaction_row (
-  id      VARCHAR(400) NOT NULL PRIMARY KEY,
-  content BLOB         NOT NULL
+  id          VARCHAR(400) NOT NULL PRIMARY KEY,
+  plain_bytes BIGINT       NOT NULL,
+  content     BLOB         NOT NULL
+);
+
+-- See io.mq.ejb.derby.PlaintextEraser.
+CREATE TABLE plaintext_residue (
+  filler BLOB
 );
 
 CREATE TABLE transactor (

@@ -1,5 +1,8 @@
 package io.mq.core.broker.encryption;
 
+import io.mq.core.state.TransactionRow;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -41,16 +44,24 @@ public final class EncryptionMaintenance {
      */
     private static final int KEYS_MAX = 100;
 
+    /** The maximum number of prepared transactions that are encrypted at a time, for the same reason. */
+    private static final int TRANSACTIONS_MAX = 16;
+
     private final Shards shards;
     private final Keyring keyring;
     private final LongPredicate isKnownToAll;
     private final SegmentEncryptor segments;
+    private final BatchEncryptor batches;
+
+    /** The encryption of prepared transactions that is in progress. Used only by {@link #step}. */
+    private CompletableFuture<Void> encrypting = CompletableFuture.completedFuture(null);
 
     /** @param isKnownToAll tests whether every node with a replica is reachable and has the given master key */
     public EncryptionMaintenance(Shards shards, Keyring keyring, BatchEncryptor keys, LongPredicate isKnownToAll) {
         this.shards = shards;
         this.keyring = keyring;
         this.isKnownToAll = isKnownToAll;
+        this.batches = keys;
         this.segments = new SegmentEncryptor(shards, keyring, keys);
     }
 
@@ -95,6 +106,7 @@ public final class EncryptionMaintenance {
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading() && shard.state().featureLevel() >= FeatureLevels.SECURITY) {
                 maintainKeys(shard, wanted.get());
+                encryptPrepared(shard);
             }
         }
     }
@@ -108,6 +120,31 @@ public final class EncryptionMaintenance {
         if (keyring.masterKeyId().isPresent()) {
             segments.advance(bytesMax, isStopping);
         }
+    }
+
+    /** Encrypts the transactions that were prepared before encryption began, because they may stay in doubt for long. */
+    private void encryptPrepared(Shard shard) {
+        if (encrypting.isDone()) {
+            encrypting = CompletableFuture.allOf(plainTransactions(shard)
+                    .limit(TRANSACTIONS_MAX)
+                    .map(row -> batches.encryptPrepared(shard, row.id()))
+                    .toArray(CompletableFuture<?>[]::new));
+            logFailure(shard, encrypting);
+        }
+    }
+
+    private static Stream<TransactionRow> plainTransactions(Shard shard) {
+        return shard.state().keys().masterKeyId().isEmpty()
+                ? Stream.empty()
+                : shard.state().transactions().all().stream().filter(row -> row.parts().plainBytes() > 0);
+    }
+
+    private OptionalLong plainBytes() {
+        long prepared = shards.all().stream()
+                .flatMap(EncryptionMaintenance::plainTransactions)
+                .mapToLong(row -> row.parts().plainBytes())
+                .sum();
+        return segments.plainBytes().stream().map(stored -> stored + prepared).findAny();
     }
 
     private void maintainKeys(Shard shard, long masterKeyId) {
@@ -218,7 +255,7 @@ public final class EncryptionMaintenance {
                     .count();
         }
         return new EncryptionStatus(
-                isComplete, isPending(), isReadable, segments.plainBytes(), formerKeys, List.copyOf(problems));
+                isComplete, isPending(), isReadable, plainBytes(), formerKeys, List.copyOf(problems));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.state.ShardState;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AssignPartitionCommand;
@@ -36,17 +37,23 @@ public final class PartitionAssigner implements GroupAssigner {
         if (!shard.hasLevel(FeatureLevels.GENERATIONS)) {
             return CompletableFuture.completedFuture(after + 1);
         }
-        PartitionId id = topic.partition(partition);
+        AssignPartitionCommand command = new AssignPartitionCommand(group, topic.partition(partition), after);
         return Attempts.of(
-                        () -> submitAsCoordinator(shard, new AssignPartitionCommand(group, id, after)),
-                        failure -> isFor(Reason.OUTCOME_UNKNOWN, failure))
-                .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
-                        // The disk is too full to journal the assignment. Choose the next generation in memory, so that
-                        // consumers keep running. The shard does not learn of this generation, so only the coordinator
-                        // can reject commits from the partition's previous owner.
-                        ? CompletableFuture.completedFuture(
-                                Math.max(after, shard.state().offsets().generation(group, id)) + 1)
-                        : CompletableFuture.failedFuture(failure));
+                () -> submitAsCoordinator(shard, command)
+                        .exceptionallyCompose(failure -> isFor(Reason.DISK_FULL, Failures.cause(failure))
+                                ? CompletableFuture.completedFuture(assignInMemory(shard.state(), command))
+                                : CompletableFuture.failedFuture(failure)),
+                failure -> isFor(Reason.OUTCOME_UNKNOWN, failure) || isFor(Reason.TRANSACTION_UNDECIDED, failure));
+    }
+
+    /**
+     * Chooses the next generation when the disk is too full to journal the assignment, so that consumers keep running.
+     * The shard does not learn of this generation, so only the coordinator can reject commits from the partition's
+     * previous owner.
+     */
+    private static long assignInMemory(ShardState state, AssignPartitionCommand command) {
+        state.transactions().requireNoPreparedOffset(command.group(), command.partition());
+        return Math.max(command.after(), state.offsets().generation(command.group(), command.partition())) + 1;
     }
 
     private static boolean isFor(Reason reason, Throwable failure) {

@@ -1,5 +1,8 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.core.command.Command;
+import io.mq.core.command.ExpireTransactorsCommand;
+import java.util.function.Function;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.group.GroupRegistry;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -198,7 +201,7 @@ public final class BrokerMaintenance {
         }
     }
 
-    /** Submits commands that expire idle producers in the shards that this node leads. */
+    /** Submits commands that expire idle producers and transactors in the shards that this node leads. */
     void expireProducers() {
         Instant idleSince = clock.instant().minus(schedule.producerExpiration);
         if (clockJumps.hasJumpedWithin(schedule.producerExpiration)) {
@@ -212,10 +215,15 @@ public final class BrokerMaintenance {
     }
 
     private static void expireProducers(Shard shard, Instant idleSince) {
-        List<Long> idle = shard.state().producers().idleSince(idleSince);
+        long millis = idleSince.toEpochMilli();
+        expire(shard, shard.state().producers().idleSince(idleSince), ids -> new ExpireProducersCommand(ids, idleSince));
+        expire(shard, shard.state().transactors().idleSince(millis), ids -> new ExpireTransactorsCommand(ids, millis));
+    }
+
+    private static void expire(Shard shard, List<Long> idle, Function<List<Long>, Command<Integer>> command) {
         for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
             List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
-            shard.journal().submit(new ExpireProducersCommand(some, idleSince)).exceptionally(e -> {
+            shard.journal().submit(command.apply(some)).exceptionally(e -> {
                 LOG.log(Level.DEBUG, "Expiry of producers will be retried: {0}", e.toString());
                 return null;
             });

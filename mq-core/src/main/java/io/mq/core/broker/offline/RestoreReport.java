@@ -1,5 +1,8 @@
 package io.mq.core.broker.offline;
 
+import io.mq.core.state.StateImage;
+import io.mq.core.state.Transactions;
+import java.util.List;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.config.ClusterSettings;
@@ -11,7 +14,7 @@ final class RestoreReport {
 
     private RestoreReport() {}
 
-    static void print(OfflineContext context, Manifest manifest, String serverOptions) throws IOException {
+    static void print(OfflineContext context, Manifest manifest, List<StateImage> images, String serverOptions) throws IOException {
         PrintStream out = context.out();
         SnapshotSummary summary = manifest.summary();
         out.printf(
@@ -26,6 +29,12 @@ final class RestoreReport {
                 "If retention would delete restored messages, the node holds it until 'mq cluster resume-retention'.");
         if (manifest.shards().stream().anyMatch(shard -> !shard.tiered().isEmpty())) {
             out.println("Tiered segments stay in the store, so the node needs the same store settings.");
+        }
+        if (images.stream()
+                .flatMap(image -> image.rows(Transactions.ROWS).values().stream())
+                .anyMatch(row -> row.isPrepared() && !row.header().xid().isEmpty())) {
+            out.printf("XA transactions were prepared at the time. A transaction manager rolls back those that it has since%n"
+                    + "finished, so check them with 'mq transaction list' before it connects.%n");
         }
         if (SignInGuard.blocks(context.disk(), context.root(), context.configuration())) {
             out.printf(

@@ -103,7 +103,7 @@ public final class SnapshotRestore {
                     "the segments are restored, but the state of a shard is lost; rebuild it with: mq recover%s --history %s"
                             .formatted(serverOptions, manifest.id().history()));
         }
-        RestoreReport.print(snapshots.context(), manifest, serverOptions);
+        RestoreReport.print(snapshots.context(), manifest, images, serverOptions);
     }
 
     private void requireEmptyDirectory() throws IOException {

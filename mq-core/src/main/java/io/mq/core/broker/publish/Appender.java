@@ -142,7 +142,10 @@ public final class Appender {
         CompletableFuture<Void> encrypted = command.isCommit()
                 ? encryptor.encryptPrepared(shard, command.id())
                 : CompletableFuture.completedFuture(null);
-        return encrypted.thenCompose(done -> submitAndCount(shard, command));
+        return encrypted.thenCompose(done -> submitAndCount(shard, command)).thenApply(result -> {
+            result.batches().forEach(batch -> diskSpace.recordWrite(batch.bytes()));
+            return result;
+        });
     }
 
     private CompletableFuture<TransactionResult> submitAndCount(Shard shard, Command<TransactionResult> command) {

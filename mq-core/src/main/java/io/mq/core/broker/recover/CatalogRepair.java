@@ -84,8 +84,9 @@ final class CatalogRepair {
             addDirectories(shard);
         }
         for (ShardDraft shard : shards) {
-            shard.forEachStranded(command -> JournaledBatch.of(command)
-                    .ifPresent(found -> addLog(found.log().main(), shard.number())));
+            JournaledBatches batches = new JournaledBatches(shard.image());
+            shard.forEachStranded(command -> batches.of(command, false)
+                    .forEach(found -> addLog(found.log().main(), shard.number())));
         }
         tiered.forEach(log -> topics.computeIfPresent(log.topicId(), (id, topic) -> widen(topic, log.partition() + 1)));
         nextTopicId = Math.max(catalog.nextTopicId(), topics.isEmpty() ? 1 : topics.lastKey() + 1);

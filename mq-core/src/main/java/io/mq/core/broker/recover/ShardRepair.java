@@ -2,6 +2,7 @@ package io.mq.core.broker.recover;
 
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
+import io.mq.core.broker.recover.JournaledBatches.JournaledBatch;
 import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
@@ -75,6 +76,7 @@ final class ShardRepair {
     private final OverlayDisk disk;
     private final ShardDraft shard;
     private final RecoveryReport report;
+    private final TransactionRepair transactions;
     private final Map<PartitionId, LogRepair> logs = new TreeMap<>();
     private final Map<PartitionId, LogRepair.Result> results = new TreeMap<>();
     private final List<Scheduled> scheduled = new ArrayList<>();
@@ -85,6 +87,7 @@ final class ShardRepair {
         this.disk = disk;
         this.shard = shard;
         this.report = report;
+        this.transactions = new TransactionRepair(shard, report);
     }
 
     /**
@@ -101,11 +104,13 @@ final class ShardRepair {
             results.put(log.getKey(), log.getValue().finish(!isReferredTo));
         }
         fitTables();
+        transactions.dropLostParts(this::hasKey);
         shard.change(state -> {
             state.completeRecovery();
             scheduled.forEach(batch -> state.delayIndexes()
                     .add(batch.log, batch.offsets.start(), (int) batch.offsets.count(), batch.dueAt));
             shard.forEachStranded(command -> applyStranded(state, command));
+            transactions.finish(state);
             results.forEach((log, result) -> forgetLostMessages(state, log, result));
             report.scheduledKept(
                     state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
@@ -184,35 +189,40 @@ final class ShardRepair {
         if (suspect.isEmpty()) {
             return;
         }
-        Function<Command<?>, Optional<JournaledBatch>> batchOf = command ->
-                JournaledBatch.of(command).filter(found -> suspect.contains(found.log()) && hasKey(found.batch()));
         Map<PartitionId, BatchMatcher> matchers = new HashMap<>();
         Deque<BatchMatcher.Journaled> matches = new ArrayDeque<>();
-        shard.read((index, commands) -> commands.forEach(command -> batchOf.apply(command)
-                .ifPresent(found -> matches.add(matchers.computeIfAbsent(found.log(), log -> new BatchMatcher())
-                        .add(found.batch(), index <= shard.appliedIndex())))));
+        forEachJournaled(
+                suspect,
+                (found, isApplied) -> matches.add(matchers.computeIfAbsent(found.log(), log -> new BatchMatcher())
+                        .add(found.batch(), isApplied)));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()));
         }
+        forEachJournaled(suspect, (found, isApplied) -> {
+            BatchMatcher.Journaled match = matches.remove();
+            if (match.isMissing()) {
+                logs.get(found.log()).insert(found.batch(), match.offset());
+            }
+            if (found.dueAt().isPresent() && !isApplied && match.offset() >= 0) {
+                Range offsets = new Range(match.offset(), match.offset() + found.batch().count());
+                scheduled.add(new Scheduled(found.log(), offsets, found.dueAt().getAsLong()));
+            }
+        });
+    }
+
+    private interface BatchVisitor {
+        void visit(JournaledBatch batch, boolean isApplied) throws IOException;
+    }
+
+    private void forEachJournaled(Set<PartitionId> wanted, BatchVisitor visitor) throws IOException {
+        JournaledBatches batches = new JournaledBatches(shard.image());
         shard.read((index, commands) -> {
+            boolean isApplied = index <= shard.appliedIndex();
             for (Command<?> command : commands) {
-                Optional<JournaledBatch> found = batchOf.apply(command);
-                if (found.isEmpty()) {
-                    continue;
-                }
-                BatchMatcher.Journaled match = matches.remove();
-                if (match.isMissing()) {
-                    logs.get(found.get().log()).insert(found.get().batch(), match.offset());
-                }
-                if (command instanceof ScheduleCommand schedule
-                        && index > shard.appliedIndex()
-                        && match.offset() >= 0) {
-                    scheduled.add(new Scheduled(
-                            schedule.log(),
-                            new Range(
-                                    match.offset(),
-                                    match.offset() + schedule.batch().count()),
-                            schedule.dueAt()));
+                for (JournaledBatch found : batches.of(command, isApplied)) {
+                    if (wanted.contains(found.log()) && hasKey(found.batch())) {
+                        visitor.visit(found, isApplied);
+                    }
                 }
             }
         });
@@ -330,6 +340,8 @@ final class ShardRepair {
                             configure.now()));
         } else if (command instanceof UnscheduleCommand due) {
             due.messages().forEach(message -> unschedule(state, message));
+        } else {
+            transactions.applyStranded(state, command);
         }
     }
 

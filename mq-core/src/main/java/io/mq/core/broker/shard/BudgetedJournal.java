@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
@@ -14,8 +15,9 @@ import java.util.function.Function;
 /**
  * A journal wrapper that rejects a command if the node's memory budget is exhausted. A command's size is charged to the
  * budget until the command completes. If the command adds metadata, such as a topic, that metadata is charged too.
+ * So is the row that a prepare adds.
  */
-public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata)
+public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata, TransactionMemory transactions)
         implements Journal {
 
     /** The estimated heap overhead of a pending command: its futures, its queue entry and the caller's state. */
@@ -29,6 +31,20 @@ public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount m
 
     @Override
     public <R> CompletableFuture<R> submit(Command<R> command) {
+        if (!(command instanceof PrepareCommand prepare)) {
+            return submitWithinBudget(command);
+        }
+        try {
+            transactions.admit(state, prepare);
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<R> answer = submitWithinBudget(command);
+        var unused = answer.whenComplete((result, failure) -> transactions.completed(prepare));
+        return answer;
+    }
+
+    private <R> CompletableFuture<R> submitWithinBudget(Command<R> command) {
         long bytes = (long) CommandCodec.sizeOf(command) + OVERHEAD_BYTES;
         if (!memory.tryAcquire(bytes, bytes > SMALL_BYTES ? memory.limit() / 16 * 15 : memory.limit())) {
             return CompletableFuture.failedFuture(memory.refusal());

@@ -1,5 +1,10 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.AbortCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AlterTopicCommand;
@@ -41,6 +46,7 @@ public final class MetadataMemory {
     private static final int FILTER_CHAR_BYTES = 20;
 
     private static final int TIERED_SEGMENT_BYTES = 150;
+    private static final int TRANSACTOR_BYTES = 120;
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
@@ -81,6 +87,7 @@ public final class MetadataMemory {
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
                     + shard.access().policy().heapBytes()
+                    + (long) shard.transactors().size() * TRANSACTOR_BYTES
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
             bytes += shard.logs().all().stream()
@@ -114,6 +121,10 @@ public final class MetadataMemory {
             // Reject new producer state before the metadata budget is completely full, because an operator cannot
             // delete producers to free memory.
             return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
+        }
+        if (addsTransactor(shard, command)) {
+            long bytes = TRANSACTOR_BYTES + growth(shard, command);
+            return acquire(bytes, softLimit(), "reuse clients, lower mq.producers.expiration");
         }
         if (command instanceof AddTieredSegmentCommand) {
             return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
@@ -161,7 +172,38 @@ public final class MetadataMemory {
                 : 0;
     }
 
+    private boolean addsTransactor(ShardState shard, Command<?> command) {
+        if (command instanceof TransactCommand transact) {
+            return addsTransactor(shard, transact.header());
+        }
+        if (command instanceof PrepareCommand prepare) {
+            return addsTransactor(shard, prepare.header());
+        }
+        // An abort for a prepared transaction is always admitted, because a participant needs it to free its messages.
+        return command instanceof AbortCommand abort
+                && shard.transactors().find(abort.transactor()).isEmpty()
+                && shards.stream()
+                        .flatMap(each -> each.transactions().all().stream())
+                        .noneMatch(row -> row.header().transactor() == abort.transactor());
+    }
+
+    private static boolean addsTransactor(ShardState shard, TransactionHeader header) {
+        return header.isSequenced() && shard.transactors().find(header.transactor()).isEmpty();
+    }
+
+    private static long offsetGrowth(ShardState shard, TransactionParts parts) {
+        return parts.offsets().stream()
+                .mapToLong(part -> Math.max(0, offsetGrowth(shard, part.group(), part.partition(), part.metadata())))
+                .sum();
+    }
+
     private long growth(ShardState shard, Command<?> command) {
+        if (command instanceof TransactCommand transact) {
+            return offsetGrowth(shard, transact.parts());
+        }
+        if (command instanceof PrepareCommand prepare) {
+            return offsetGrowth(shard, prepare.parts());
+        }
         if (command instanceof CommitOffsetCommand commit) {
             return offsetGrowth(shard, commit.group(), commit.partition(), commit.metadata());
         }

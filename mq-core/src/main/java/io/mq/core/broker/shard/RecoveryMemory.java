@@ -1,5 +1,8 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.state.TransactionRow;
+import io.mq.core.state.Transactions;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.checkpoint.CheckpointStore;
@@ -21,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * Aborts startup with a clear error if the stored state of the queue groups does not fit into the heap. Without this
  * check, an {@link OutOfMemoryError} would terminate the JVM. The state can be too large if it was written by version
- * 0.3.0, or by a node with a larger heap.
+ * 0.3.0, or by a node with a larger heap. Prepared transactions count as queue state here.
  *
  * <p>Used by the single thread that recovers the shards in sequence. Each state machine returned by {@link #guard} is
  * used by its shard's journal thread.
@@ -57,6 +60,10 @@ public final class RecoveryMemory {
         this.allowedBytes = Math.max(heapBytes - RESERVED_BYTES, heapBytes / 4);
     }
 
+    private static long bytesOf(ShardState state) {
+        return bytesOf(state.backlogs().footprint()) + state.transactions().heapBytes();
+    }
+
     private static long bytesOf(Footprint footprint) {
         return footprint.used() + footprint.checkpoint();
     }
@@ -70,6 +77,7 @@ public final class RecoveryMemory {
     void requireHeapFor(CheckpointStore store) throws IOException {
         long[] bytes = {recoveredBytes};
         store.scan(Backlogs.PAGES, (key, page) -> bytes[0] += bytesOf(Footprint.ofPage(key.number(), page)));
+        store.scan(Transactions.ROWS, (id, row) -> bytes[0] += row.heapBytes());
         if (bytes[0] > allowedBytes) {
             throw tooSmall(bytes[0]);
         }
@@ -98,6 +106,9 @@ public final class RecoveryMemory {
     }
 
     private static long growthMax(Command<?> command) {
+        if (command instanceof PrepareCommand prepare) {
+            return TransactionRow.heapBytes(prepare.header(), prepare.parts());
+        }
         if (command instanceof LeaseCommand lease) {
             return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
         }
@@ -112,7 +123,7 @@ public final class RecoveryMemory {
     private StartupException tooSmall(long stateBytes) {
         return new StartupException(
                 StartupFailure.HEAP_TOO_SMALL,
-                ("the stored state of queue groups needs up to %d MiB, and a heap of %d MiB has room for %d; nothing is lost: start"
+                ("the stored state of queue groups and transactions needs up to %d MiB, and a heap of %d MiB has room for %d; nothing is lost: start"
                                 + " Java with -Xmx%dm until workers have settled those messages")
                         .formatted(
                                 stateBytes / MIB + 1,
@@ -141,7 +152,7 @@ public final class RecoveryMemory {
         }
 
         long measure() {
-            return recoveredBytes + bytesOf(state.backlogs().footprint());
+            return recoveredBytes + bytesOf(state);
         }
 
         @Override
@@ -188,7 +199,7 @@ public final class RecoveryMemory {
 
         private void measure() {
             long bytes = guarded.stream()
-                    .mapToLong(shard -> bytesOf(shard.backlogs().footprint()))
+                    .mapToLong(shard -> bytesOf(shard))
                     .sum();
             if (bytes > allowedBytes) {
                 // Recommend a heap for twice the current state, because an unknown number of Raft entries remain to be

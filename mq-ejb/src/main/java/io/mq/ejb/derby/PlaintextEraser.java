@@ -1,0 +1,81 @@
+package io.mq.ejb.derby;
+
+import io.mq.core.state.StateImage;
+import io.mq.core.state.TopicKeys;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/**
+ * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions put
+ * messages into the checkpoint, and Derby keeps the bytes of a deleted row in its free pages and its log.
+ *
+ * <p>The table {@code plaintext_residue} has a row from the first save of an unencrypted message until the erasure is
+ * complete. So the next save repeats an erasure that a crash has interrupted.
+ */
+final class PlaintextEraser {
+
+    private static final Logger LOG = System.getLogger(PlaintextEraser.class.getName());
+
+    /** Derby starts a new log file only when the current one has 1 MiB, and deletes only whole files. */
+    private static final int LOG_FILE_BYTES = 1 << 20;
+
+    private PlaintextEraser() {}
+
+    /** Runs in the transaction of a save, after its changes. Returns whether {@link #erase} should follow. */
+    static boolean review(Connection connection) throws SQLException {
+        if (Schema.version(connection) < Schema.TRANSACTIONS) {
+            return false;
+        }
+        boolean hasResidue = hasRow(connection, "plaintext_residue");
+        if (!hasRow(connection, "transaction_row WHERE plain_bytes > 0")) {
+            return hasResidue
+                    && TopicKeys.masterKeyId(new NumberTable().load(connection, StateImage.EMPTY)).isPresent();
+        }
+        if (!hasResidue) {
+            execute(connection, "INSERT INTO plaintext_residue VALUES (NULL)");
+        }
+        return false;
+    }
+
+    /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
+    static void erase(DerbyDatabase database) {
+        try {
+            database.transact(connection ->
+                    execute(connection, "CALL SYSCS_UTIL.SYSCS_COMPRESS_TABLE('APP', 'TRANSACTION_ROW', 1)"));
+            database.transact(PlaintextEraser::fillLogFile);
+            database.transact(connection -> execute(connection, "CALL SYSCS_UTIL.SYSCS_CHECKPOINT_DATABASE()"));
+            database.transact(connection -> execute(connection, "DELETE FROM plaintext_residue"));
+        } catch (SQLException | IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "Unencrypted messages may remain in the checkpoint's files; the next checkpoint tries again to erase them",
+                    e);
+        }
+    }
+
+    private static int fillLogFile(Connection connection) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement("UPDATE plaintext_residue SET filler = ?")) {
+            update.setBytes(1, new byte[LOG_FILE_BYTES]);
+            return update.executeUpdate();
+        }
+    }
+
+    private static boolean hasRow(Connection connection, String from) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT 1 FROM " + from)) {
+            return rows.next();
+        }
+    }
+
+    private static boolean execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return statement.execute(sql);
+        }
+    }
+}
