@@ -1,0 +1,2 @@
+/** Delivers messages to message-driven beans. */
+package io.mq.ra.inbound;
