@@ -1801,7 +1801,7 @@ components:
       name: state
       in: query
       description: The state of the messages
-      schema: { type: string, enum: [leased, delayed, blocked, parked, dead], default: dead }
+      schema: { type: string, enum: [leased, delayed, blocked, parked, dead, prepared], default: dead }
     search:
       name: search
       in: query
@@ -1883,7 +1883,7 @@ components:
   schemas:
     Encoding: { type: string, enum: [base64, utf8], default: base64 }
     Durability: { type: string, enum: [WRITTEN, FSYNCED, REPLICATED] }
-    DeliveryState: { type: string, enum: [ready, leased, delayed, blocked, parked, dead, done, filtered, expired, skipped, removed] }
+    DeliveryState: { type: string, enum: [ready, leased, delayed, blocked, parked, dead, done, filtered, expired, skipped, removed, prepared] }
     Health:
       type: object
       required: [live, ready, problems]

@@ -25,7 +25,9 @@ public enum DeliveryState {
     /** Deleted by retention before it was delivered. */
     REMOVED,
     /** A state from a newer server that this client does not know. */
-    UNKNOWN;
+    UNKNOWN,
+    /** Acknowledged by a prepared transaction, and held until that transaction is decided. */
+    PREPARED;
 
     io.mq.proto.DeliveryState toProto() {
         return this == UNKNOWN

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param oldestAge the age of the oldest message that is neither done nor dead
  * @param stateBytes the heap that the group's state uses on each node, in bytes
  * @param redrive the progress of the current or last redrive
+ * @param prepared the number of messages that prepared transactions currently hold
  */
 public record QueueFigures(
         String topic,
@@ -28,7 +29,27 @@ public record QueueFigures(
         long expired,
         long removed,
         long stateBytes,
+        RedriveProgress redrive,
+        long prepared) {
+
+    /** Creates statistics without prepared messages. */
+    public QueueFigures(
+        String topic,
+        long ready,
+        long leased,
+        long delayed,
+        long blocked,
+        long parked,
+        long dead,
+        Duration oldestAge,
+        long acknowledged,
+        long filtered,
+        long expired,
+        long removed,
+        long stateBytes,
         RedriveProgress redrive) {
+ this(topic, ready, leased, delayed, blocked, parked, dead, oldestAge, acknowledged, filtered, expired, removed, stateBytes, redrive, 0);
+}
 
     static QueueFigures of(io.mq.proto.QueueFigures proto) {
         return new QueueFigures(
@@ -45,6 +66,6 @@ public record QueueFigures(
                 proto.getExpired(),
                 proto.getRemoved(),
                 proto.getStateBytes(),
-                RedriveProgress.of(proto.getRedrive()));
+                RedriveProgress.of(proto.getRedrive()), proto.getPrepared());
     }
 }

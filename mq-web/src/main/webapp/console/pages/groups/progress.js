@@ -24,6 +24,7 @@ const queueColumns = group => [
   figure('Leased', 'leased', quiet(count)),
   figure('Delayed', 'delayed', quiet(count)),
   figure('Blocked', 'blocked', quiet(count)),
+  figure('Prepared', 'prepared', quiet(count)),
   figure('Parked', 'parked', (parked, { topic }) => deadLink(parked, { group, topic, state: 'parked' })),
   figure('Dead', 'dead', (dead, { topic }) => deadLink(dead, { group, topic })),
   figure('Expired', 'expired', quiet(count)),

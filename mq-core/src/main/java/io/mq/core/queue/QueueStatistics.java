@@ -14,8 +14,8 @@ import java.util.Map;
 /**
  * The statistics of a queue group in one topic.
  *
- * @param counts the current number of ready, leased, delayed, blocked, parked and dead messages, and the cumulative
- *     number of done, filtered, expired and removed messages
+ * @param counts the current number of ready, leased, delayed, blocked, parked, prepared and dead messages, and the
+ *     cumulative number of done, filtered, expired and removed messages
  * @param oldestAge the age of the oldest message that is neither done nor dead; zero if there is none
  * @param stateBytes the heap that the group's state uses on each node
  * @param pauses human-readable reasons why partitions are paused; a long list is shortened
@@ -33,7 +33,8 @@ public record QueueStatistics(
             DeliveryState.LEASED,
             DeliveryState.DELAYED,
             DeliveryState.BLOCKED,
-            DeliveryState.PARKED);
+            DeliveryState.PARKED,
+            DeliveryState.PREPARED);
 
     /** The final states, whose counts are cumulative since the group started. */
     public static final List<DeliveryState> FINAL_STATES =

@@ -112,6 +112,7 @@ public final class BacklogMessages {
                 .setLeased(queue.count(DeliveryState.LEASED))
                 .setDelayed(queue.count(DeliveryState.DELAYED))
                 .setBlocked(queue.count(DeliveryState.BLOCKED))
+                .setPrepared(queue.count(DeliveryState.PREPARED))
                 .setParked(queue.count(DeliveryState.PARKED))
                 .setDead(queue.count(DeliveryState.DEAD))
                 .setAcknowledged(queue.count(DeliveryState.DONE))

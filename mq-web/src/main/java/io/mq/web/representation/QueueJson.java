@@ -218,6 +218,7 @@ public final class QueueJson {
                 "blocked",
                 "parked",
                 "dead",
+                "prepared",
                 "oldestAge",
                 "acknowledged",
                 "filtered",
@@ -237,6 +238,9 @@ public final class QueueJson {
 
             long parked,
             long dead,
+
+            @Schema(description = "Messages that prepared transactions hold until they are decided")
+            long prepared,
 
             @Schema(description = "The age of the oldest message that is neither done nor dead, such as 1500ms")
             String oldestAge,
@@ -264,6 +268,7 @@ public final class QueueJson {
                     metrics.count(DeliveryState.BLOCKED),
                     metrics.count(DeliveryState.PARKED),
                     metrics.count(DeliveryState.DEAD),
+                    metrics.count(DeliveryState.PREPARED),
                     DurationText.format(metrics.oldestAge()),
                     metrics.count(DeliveryState.DONE),
                     metrics.count(DeliveryState.FILTERED),

@@ -124,7 +124,9 @@ public final class MetadataMemory {
         }
         if (addsTransactor(shard, command)) {
             long bytes = TRANSACTOR_BYTES + growth(shard, command);
-            return acquire(bytes, softLimit(), "reuse clients, lower mq.producers.expiration");
+            // Leave room for aborts, with which the refused clients resolve their lost responses.
+            long limit = command instanceof AbortCommand ? account.limit() / 16 * 15 : softLimit();
+            return acquire(bytes, limit, "reuse clients, lower mq.producers.expiration");
         }
         if (command instanceof AddTieredSegmentCommand) {
             return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");

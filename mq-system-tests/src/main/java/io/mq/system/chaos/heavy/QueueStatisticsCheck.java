@@ -56,6 +56,7 @@ final class QueueStatisticsCheck implements Promise {
                 + queue.getDelayed()
                 + queue.getBlocked()
                 + queue.getParked()
+                + queue.getPrepared()
                 + queue.getDead();
         return Promise.breachIf(
                 done < acksConfirmed || done > acksSent || done + open < published.getAsLong(),
