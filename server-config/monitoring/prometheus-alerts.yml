@@ -165,6 +165,14 @@ groups:
           summary: "{{ $labels.group }} gets nothing new from partitions of {{ $labels.topic }}"
           description: "'mq group describe {{ $labels.group }}' says why."
 
+      - alert: MqTransactionInDoubt
+        expr: max by (job) (mq_transactions_in_doubt) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} transactions are in doubt"
+          description: Their messages are held. Run mq transaction list, and start the transaction manager that prepared them.
+
       - alert: MqDeadLetters
         expr: max by (job, group, topic, state) (mq_queue_messages{state=~"dead|parked"}) > 0
         for: 5m

@@ -32,6 +32,7 @@ import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ConnectionLoginThrottle;
+import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.AddAccessRuleRequest;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.AlterConsumerGroupRequest;
@@ -44,6 +45,7 @@ import io.mq.proto.ConsumeRequest;
 import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.CreateUserRequest;
+import io.mq.proto.DecideTransactionRequest;
 import io.mq.proto.DeleteAccessRuleRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteQuotaRequest;
@@ -62,6 +64,7 @@ import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FinishUpgradeRequest;
+import io.mq.proto.ForgetTransactionRequest;
 import io.mq.proto.ListAccessRulesRequest;
 import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
@@ -69,11 +72,13 @@ import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListTokensRequest;
 import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.ListUsersRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
+import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishStreamInit;
@@ -90,6 +95,9 @@ import io.mq.proto.SettleRequest;
 import io.mq.proto.ShredTopicRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionId;
+import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransferLeaderRequest;
 import io.mq.proto.WatchLeaderRequest;
 import java.nio.charset.StandardCharsets;
@@ -121,13 +129,14 @@ class AccessTest {
 
     /** These calls require only authentication. Listings omit the items that the caller may not see. */
     private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens");
+            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens", "AbortTransaction", "ListTransactions");
 
     @RegisterExtension
     private final ServerFixture server = ServerFixture.with("mq.access.sign-in=required");
 
     private static Map<String, Message> requests() {
         Map<String, Message> requests = new LinkedHashMap<>();
+TransactionPublish.Builder publish = TransactionPublish.newBuilder().setTopic(ORDERS).setBatch(ProducedBatches.of("message"));
         Stream.of(
                         CreateTopicRequest.newBuilder().setName(ORDERS).build(),
                         PublishRequest.newBuilder().setTopic(ORDERS).build(),
@@ -196,7 +205,13 @@ class AccessTest {
                                 .setConsumerGroup("q")
                                 .build(),
                         CancelScheduledRequest.newBuilder().setTopic(ORDERS).build(),
-                        PingRequest.getDefaultInstance(),
+                        TransactRequest.newBuilder().addPublishes(publish).build(),
+PrepareTransactionRequest.newBuilder().setXid("x").addPublishes(publish).build(),
+AbortTransactionRequest.newBuilder().setId(TransactionId.newBuilder().setTransactorId(1).setSequence(1)).build(),
+DecideTransactionRequest.newBuilder().setXid("x").setDecision(DecideTransactionRequest.Decision.ROLLBACK).setForce(true).build(),
+ListTransactionsRequest.getDefaultInstance(),
+ForgetTransactionRequest.newBuilder().setXid("x").build(),
+PingRequest.getDefaultInstance(),
                         WatchLeaderRequest.getDefaultInstance(),
                         DescribeClusterRequest.getDefaultInstance(),
                         DrainNodeRequest.getDefaultInstance(),

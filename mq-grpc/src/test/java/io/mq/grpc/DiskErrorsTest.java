@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionOffset;
+import io.mq.proto.TransactionPublish;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +44,17 @@ class DiskErrorsTest {
         assertThat(tail.texts()).doesNotContain("DAMAGED", "damaged", "behind it");
     }
 
-    private void overwrite(String stored, String with) throws IOException {
+    @Test
+void fullDiskRefusesOnlyTransactionsThatPublish() {
+full.createTopic("t", 1);
+TransactRequest.Builder request = TransactRequest.newBuilder().addOffsets(TransactionOffset.newBuilder().setTopic("t").setConsumerGroup("g"));
+full.queue().transact(request.build());
+
+request.addPublishes(TransactionPublish.newBuilder().setTopic("t").setBatch(ProducedBatches.of("x")));
+assertThatCall(() -> full.queue().transact(request.build())).hasReason(Reason.DISK_FULL);
+}
+
+private void overwrite(String stored, String with) throws IOException {
         Path segment;
         try (Stream<Path> files = Files.walk(server.directory().resolve("shards"))) {
             segment = files.filter(file -> file.toString().endsWith(".log"))
