@@ -175,6 +175,11 @@ public final class Admin {
         return new QueueAdmin(connection, topic, group);
     }
 
+    /** Returns a {@link TransactionAdmin} for the XA transactions that are in doubt. */
+    public TransactionAdmin transactions() {
+        return new TransactionAdmin(connection);
+    }
+
     /** Returns a group's committed offset and lag for each partition of a topic. */
     public CompletableFuture<List<GroupInfo.Progress>> offsets(String topic, String group) {
         FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder()

@@ -13,6 +13,7 @@ import io.mq.client.internal.consumer.ListenerDispatcher;
 import io.mq.client.internal.consumer.ListenerScheduler;
 import io.mq.client.internal.consumer.ReadyPartitions;
 import io.mq.client.internal.consumer.ReceiveBuffer;
+import io.mq.client.internal.consumer.TransactedOffsets;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Waiting;
 import io.mq.client.internal.tracing.Tracing;
@@ -292,6 +293,17 @@ public final class Consumer implements AutoCloseable {
      */
     private Duration waitMax() {
         return connection.deadline().multipliedBy(2);
+    }
+
+    /** Returns an empty set of this consumer's offsets, for one transaction. */
+    TransactedOffsets transactedOffsets() {
+        requireGroup();
+        if (config.autoCommit().isPresent()) {
+            throw new IllegalStateException(
+                    "automatic commits would bypass the transaction; configure the consumer with manualCommit()");
+        }
+        Runnable restart = () -> connection.loop().execute(() -> session.restart("a transaction was rolled back"));
+        return new TransactedOffsets(config.group().orElseThrow(), lock, assignments, restart);
     }
 
     private void requireGroup() {

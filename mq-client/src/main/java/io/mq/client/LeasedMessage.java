@@ -1,12 +1,15 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Arguments;
 import io.mq.client.internal.support.Times;
+import io.mq.client.internal.worker.Lease;
 import java.time.Instant;
 
-/** A message that is leased to a {@link QueueWorker} for one delivery attempt. Thread-safe. */
+/** A message that is leased to a {@link QueueWorker} or {@link QueueReceiver} for one delivery attempt. Thread-safe. */
 public final class LeasedMessage extends MessageContent {
 
     private final io.mq.proto.Message proto;
+    private final Lease lease;
     private volatile boolean leaseLost;
 
     /**
@@ -15,8 +18,23 @@ public final class LeasedMessage extends MessageContent {
      * @hidden for internal use only
      */
     public LeasedMessage(io.mq.proto.Message proto) {
+        this(proto, null);
+    }
+
+    /**
+     * Wraps a message together with the internal state of its lease.
+     *
+     * @hidden for internal use only
+     */
+    public LeasedMessage(io.mq.proto.Message proto, Object lease) {
         super(proto);
         this.proto = proto;
+        this.lease = (Lease) lease;
+    }
+
+    Lease lease() {
+        Arguments.require(lease != null, "the message did not come from a worker or receiver");
+        return lease;
     }
 
     public String topic() {

@@ -23,6 +23,11 @@ import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.mq.shaded.io.netty.channel.ChannelOption;
 import io.mq.shaded.io.netty.channel.WriteBufferWaterMark;
+import io.grpc.NameResolver;
+import io.mq.client.internal.connection.Transport;
+import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.transaction.ResourceManager;
+import io.mq.client.internal.transaction.Transactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,41 +62,20 @@ import java.util.regex.Pattern;
  */
 public final class MqClient implements AutoCloseable {
 
-    /**
-     * How long the client tries to connect to one server before it tries the next. The timeout is short enough to try
-     * several servers within the default deadline.
-     */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-
-    /**
-     * Netty's write buffer limits, raised so that each system call can write more data to the socket. With Netty's
-     * default of 64 KiB, publishing uses a third more CPU.
-     */
-    private static final WriteBufferWaterMark WRITE_BYTES = new WriteBufferWaterMark(512 << 10, 1 << 20);
-
-    /** How often the TLS files are reloaded. */
-    private static final Duration CERTIFICATES_INTERVAL = Duration.ofMinutes(1);
-
-    /** How long to wait for a channel to shut down gracefully. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-
-    /** The number of name lookups and credential requests that may block at once: enough for one per server. */
-    private static final int LOOKUP_THREADS_MAX = 16;
-
-    /** A target whose first colon does not end a scheme, such as {@code mq:50051} or {@code [::1]:50051}. */
-    private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]*:\\d+|\\[.*");
-
-    private final ManagedChannel channel;
-    private final Channels channels;
-    private final ClientLoop loop;
+    private final Transport transport;
     private final Connection connection;
     private final Tracing tracing;
+    private final Transactions transactions;
+    private final ResourceManager resourceManager;
 
     /** The open producers and consumers, which must be closed before the connection. */
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
     /** The running workers. They are closed first, because their listeners may still publish while they finish. */
     private final Set<QueueWorker> workers = ConcurrentHashMap.newKeySet();
+
+    /** The receivers that are open or still hold messages. */
+    private final Set<QueueReceiver> receivers = ConcurrentHashMap.newKeySet();
 
     /** The open connection records. They are closed last, because producers and consumers use what they own. */
     private final Set<ConnectionRecord> records = ConcurrentHashMap.newKeySet();
@@ -100,77 +84,15 @@ public final class MqClient implements AutoCloseable {
 
     private MqClient(Builder builder) {
         tracing = builder.tracing == null ? Tracing.global() : builder.tracing;
-        // Read the TLS files first, so that an invalid file fails before any thread is started.
-        Optional<TlsFiles> tls = builder.tlsFiles();
-        var security =
-                CredentialsAdapter.forChannel(tls.map(TlsFiles::credentials).orElse(builder.channelCredentials));
-        loop = ClientLoop.start();
-        Callbacks callbacks = new Callbacks(builder.callbackExecutor, builder.executor, builder.threadFactory);
-        Executor reloads = callbacks.pooled(1);
-        tls.ifPresent(files -> loop.every(CERTIFICATES_INTERVAL, () -> reloads.execute(files::reload)));
-        AddressOrder order = new AddressOrder();
-        // gRPC's default executor for lookups is global, and its threads outlive the client.
-        Executor lookups = callbacks.pooled(LOOKUP_THREADS_MAX);
-        Function<String, ManagedChannel> connector = target -> channel(
-                withResolver(NettyChannelBuilder.forTarget(target, security), target, order)
-                        .offloadExecutor(lookups),
-                builder);
-        try {
-            channel = connector.apply(builder.target);
-        } catch (RuntimeException e) {
-            loop.stop();
-            callbacks.close();
-            throw e;
-        } finally {
-            ClientLoop.clearThreadLocals();
-        }
-        CallOptions options = builder.callOptions(callbacks);
-        RandomGenerator random = RandomGenerator.of("SecureRandom");
-        channels = new Channels(address -> connector.apply(target(List.of(address))));
-        Routes routes = new Routes(channel, channels, loop);
-        connection = new Connection(
-                channel,
-                routes,
-                routes.first(),
-                new LeaderWatch(channel, options.withExecutor(loop), loop, Connection.backoff(random), order, routes),
-                options,
-                loop,
-                callbacks,
-                builder.deadline,
-                random);
+        transport = new Transport(builder.transportConfig());
+        connection = transport.connection();
+        transactions = new Transactions(connection, tracing, builder.transactionBytesMax);
+        resourceManager = new ResourceManager(transactions);
     }
 
     private static String target(List<String> addresses) {
         return AddressListResolverProvider.target(
                 addresses.stream().map(ServerAddress::parse).toList());
-    }
-
-    /** Chooses the name resolver: the client's for address lists, gRPC's for DNS, or else the application's. */
-    @SuppressWarnings("deprecation") // The replacement for nameResolverFactory is a global registry.
-    private NettyChannelBuilder withResolver(NettyChannelBuilder netty, String target, AddressOrder order) {
-        String scheme = target.substring(0, Math.max(0, target.indexOf(':'))).toLowerCase(Locale.ROOT);
-        if (scheme.isEmpty()
-                || scheme.equals("dns")
-                || HOST_AND_PORT.matcher(target).matches()) {
-            return netty;
-        }
-        var resolvers = scheme.equals(AddressListResolverProvider.SCHEME)
-                ? new AddressListResolverProvider(order)
-                : NameResolverRegistry.getDefaultRegistry().asFactory();
-        return netty.nameResolverFactory(ResolverAdapter.of(resolvers, scheme, loop));
-    }
-
-    private ManagedChannel channel(NettyChannelBuilder netty, Builder builder) {
-        return netty.eventLoopGroup(loop.group())
-                .channelType(loop.socketType())
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
-                .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
-                .directExecutor()
-                .keepAliveTime(builder.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(builder.keepAliveTimeout.toNanos(), TimeUnit.NANOSECONDS)
-                .maxInboundMessageSize(builder.frameBytesMax)
-                .initialFlowControlWindow(builder.flowControlBytes)
-                .build();
     }
 
     /**
@@ -242,6 +164,37 @@ public final class MqClient implements AutoCloseable {
     }
 
     /**
+     * Opens a receiver, from which the application pulls a queue group's messages. Blocks until the server has accepted
+     * it.
+     *
+     * @throws MqException if the topic does not exist, the group is a log group, the selector is invalid, or no server
+     *     responds within the deadline
+     */
+    public QueueReceiver receiver(ReceiverConfig config) {
+        requireOpen();
+        return QueueReceiver.open(config, connection.forConsumers(config.group()), tracing, receivers);
+    }
+
+    /** Begins a transaction with a timeout of 5 minutes. This is cheap, and does not contact the server. */
+    public Transaction transaction() {
+        return transaction(Transactions.DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Begins a transaction that is rolled back unless its commit starts in time.
+     *
+     * @param timeout zero for no timeout
+     */
+    public Transaction transaction(Duration timeout) {
+        return new Transaction(transactions.begin(timeout), false);
+    }
+
+    /** Returns a new resource to enlist in XA transactions. It contacts the server only to complete or recover them. */
+    public MqXaResource xaResource() {
+        return new MqXaResource(resourceManager);
+    }
+
+    /**
      * Opens a record on the server that owns client ids, temporary destinations and subscriptions. Blocks until the
      * server has stored it.
      *
@@ -272,36 +225,19 @@ public final class MqClient implements AutoCloseable {
     }
 
     /**
-     * Closes all workers, then all producers and consumers, and then the connections. Calling this method again is
-     * harmless.
+     * Closes all workers and receivers, then all producers and consumers, and then the connections. Open transactions
+     * can no longer commit. Calling this method again is harmless.
      */
     @Override
     public void close() {
         closed = true;
         List.copyOf(workers).forEach(QueueWorker::close);
+        QueueReceiver.closeAll(List.copyOf(receivers));
         for (AutoCloseable one : List.copyOf(open)) {
             closeQuietly(one);
         }
         List.copyOf(records).forEach(ConnectionRecord::close);
-        loop.execute(connection::close);
-        channels.all().forEach(MqClient::close);
-        close(channel);
-        loop.stop();
-        connection.callbacks().close();
-        ClientLoop.clearThreadLocals();
-    }
-
-    /** Shuts the channel down gracefully, and forces the shutdown after a timeout. Idempotent. */
-    private static void close(ManagedChannel channel) {
-        channel.shutdown();
-        try {
-            if (!channel.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                channel.shutdownNow().awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-            }
-        } catch (InterruptedException e) {
-            channel.shutdownNow();
-            Thread.currentThread().interrupt();
-        }
+        transport.close();
     }
 
     private static void closeQuietly(AutoCloseable one) {
@@ -332,6 +268,7 @@ public final class MqClient implements AutoCloseable {
         private ThreadFactory threadFactory;
         private int frameBytesMax = Integer.MAX_VALUE;
         private int flowControlBytes = 4 << 20;
+        private int transactionBytesMax = 8 << 20;
         private Tracing tracing;
 
         private Builder(String target) {
@@ -504,8 +441,32 @@ public final class MqClient implements AutoCloseable {
             return this;
         }
 
-        private Optional<TlsFiles> tlsFiles() {
-            return isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty();
+        /**
+         * Sets the size at which a {@link Transaction} refuses further messages. Set it to the server's
+         * {@code mq.limits.message-bytes-max}, beyond which the commit would fail. Default: 8 MiB.
+         */
+        public Builder transactionBytesMax(int bytes) {
+            Arguments.require(bytes > 0, "transactionBytesMax is %d, expected 1 or more".formatted(bytes));
+            transactionBytesMax = bytes;
+            return this;
+        }
+
+        private Transport.Config transportConfig() {
+            return new Transport.Config(
+                    target,
+                    address -> target(List.of(address)),
+                    Builder::resolvers,
+                    isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty(),
+                    channelCredentials,
+                    new Callbacks(callbackExecutor, executor, threadFactory),
+                    this::callOptions,
+                    deadline, keepAliveTime, keepAliveTimeout, frameBytesMax, flowControlBytes);
+        }
+
+        private static NameResolver.Factory resolvers(String scheme, AddressOrder order) {
+            return scheme.equals(AddressListResolverProvider.SCHEME)
+                    ? new AddressListResolverProvider(order)
+                    : NameResolverRegistry.getDefaultRegistry().asFactory();
         }
 
         private CallOptions callOptions(Callbacks callbacks) {

@@ -27,6 +27,12 @@ public final class MqException extends RuntimeException {
     /** The consumer no longer owns the partition. Its uncommitted messages will be redelivered. */
     public static final String PARTITION_LOST = "PARTITION_LOST";
 
+    /** The transaction has reached a size limit. It is unchanged, and can still be committed. */
+    public static final String TRANSACTION_TOO_LARGE = "TRANSACTION_TOO_LARGE";
+
+    /** The transaction was rolled back because it stayed open for longer than its timeout. */
+    public static final String TRANSACTION_TIMEOUT = "TRANSACTION_TIMEOUT";
+
     /** The value of {@code reason()} when no specific reason applies, for example after a connection failure. */
     public static final String NONE = "";
 

@@ -62,13 +62,22 @@ public final class QueueAdmin {
      * page may be empty even though more pages follow.
      */
     public CompletableFuture<Page<QueuedMessage>> search(DeliveryState state, String text, String pageToken) {
-        ListQueuedMessagesRequest request = ListQueuedMessagesRequest.newBuilder()
-                .setTopic(topic)
-                .setConsumerGroup(group)
-                .setState(state.toProto())
-                .setSearch(text)
-                .setPageToken(pageToken)
-                .build();
+        return page(ListQueuedMessagesRequest.newBuilder().setState(state.toProto()).setSearch(text), pageToken);
+    }
+
+    /**
+     * Lists the messages that are waiting for a consumer, without leasing them. A page may be empty even though more
+     * pages follow.
+     *
+     * @param selector a {@linkplain ReceiverConfig.Builder#selector selector}, or an empty string for all messages
+     * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
+     */
+    public CompletableFuture<Page<QueuedMessage>> browse(String selector, String pageToken) {
+        return page(ListQueuedMessagesRequest.newBuilder().setState(DeliveryState.READY.toProto()).setSelector(selector), pageToken);
+    }
+
+    private CompletableFuture<Page<QueuedMessage>> page(ListQueuedMessagesRequest.Builder query, String pageToken) {
+        ListQueuedMessagesRequest request = query.setTopic(topic).setConsumerGroup(group).setPageToken(pageToken).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListQueuedMessagesMethod(), request)
                 .thenApply(response -> Page.of(
                         response.getMessagesList().stream()

@@ -3,7 +3,7 @@ package io.mq.client;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Waiting;
 import io.mq.client.internal.tracing.Tracing;
-import io.mq.client.internal.worker.WorkerSession;
+import io.mq.client.internal.worker.ListenerSession;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -29,17 +29,17 @@ public final class QueueWorker implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final WorkerSession session;
+    private final ListenerSession session;
     private final Duration deadline;
 
-    private QueueWorker(WorkerSession session, Duration deadline) {
+    private QueueWorker(ListenerSession session, Duration deadline) {
         this.session = session;
         this.deadline = deadline;
     }
 
     static QueueWorker open(WorkerConfig config, QueueListener listener, Connection connection, Tracing tracing) {
         Tracing.WorkerListeners listeners = tracing.wrap(config, Objects.requireNonNull(listener, "listener"));
-        WorkerSession session = new WorkerSession(config, listeners.messages(), listeners.settlements(), connection);
+        ListenerSession session = new ListenerSession(config, listeners.messages(), listeners.settlements(), connection);
         try {
             Waiting.on(session.open(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {

@@ -44,6 +44,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesDependOnlyOnLowerLayers = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
+            .layer("transaction")
+            .definedBy("io.mq.client.internal.transaction..")
             .layer("producer")
             .definedBy("io.mq.client.internal.producer..")
             .layer("consumer")
@@ -58,20 +60,22 @@ class ArchitectureTest {
             .definedBy("io.mq.client.internal.tracing..")
             .layer("support")
             .definedBy("io.mq.client.internal.support..")
+            .whereLayer("transaction")
+            .mayNotBeAccessedByAnyLayer()
             .whereLayer("producer")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("consumer")
-            .mayNotBeAccessedByAnyLayer()
+            .mayOnlyBeAccessedByLayers("transaction")
             .whereLayer("worker")
-            .mayNotBeAccessedByAnyLayer()
+            .mayOnlyBeAccessedByLayers("transaction")
             .whereLayer("stream")
             .mayOnlyBeAccessedByLayers("producer", "consumer", "worker")
             .whereLayer("connection")
-            .mayOnlyBeAccessedByLayers("producer", "consumer", "worker", "stream")
+            .mayOnlyBeAccessedByLayers("transaction", "producer", "consumer", "worker", "stream")
             .whereLayer("tracing")
-            .mayOnlyBeAccessedByLayers("producer")
+            .mayOnlyBeAccessedByLayers("transaction", "producer")
             .whereLayer("support")
-            .mayOnlyBeAccessedByLayers("producer", "consumer", "worker", "stream", "connection");
+            .mayOnlyBeAccessedByLayers("transaction", "producer", "consumer", "worker", "stream", "connection");
 
     @ArchTest
     static final ArchRule onlyHiddenTracingClassesUseOpenTelemetry = noClasses()

@@ -64,6 +64,13 @@ public final class ClientLoop implements Executor {
         return loop.inEventLoop();
     }
 
+    /** @throws IllegalStateException on the event loop, where an operation that waits for the server would deadlock */
+    public void requireOtherThread(String operation) {
+        if (isCurrent()) {
+            throw new IllegalStateException(operation + " would block the client's event loop; call it from another thread");
+        }
+    }
+
     /**
      * Runs the task immediately if called on the event loop, and otherwise queues it. A stopped event loop drops the
      * task.

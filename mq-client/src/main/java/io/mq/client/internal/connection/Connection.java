@@ -56,7 +56,7 @@ public record Connection(
         return new Connection(bootstrap, routes, coordinator, watch, options, loop, callbacks, deadline, random);
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return bootstrap.isShutdown();
     }
 

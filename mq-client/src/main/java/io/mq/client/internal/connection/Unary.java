@@ -36,6 +36,24 @@ public final class Unary {
         return response;
     }
 
+    /**
+     * Like {@link #callInternally}, but for frequent calls. The call starts on the event loop, where Netty's buffers are
+     * cached, and goes directly to the leader once that is known. As with a stream, the caller's gRPC context does not
+     * apply.
+     */
+    public static <Q, A> CompletableFuture<A> callOnLoop(Connection connection, MethodDescriptor<Q, A> method, Q request) {
+        if (connection.isClosed()) {
+            return CompletableFuture.failedFuture(Errors.closed("the client"));
+        }
+        CompletableFuture<A> response = new CompletableFuture<>();
+        connection.loop().execute(() -> {
+            connection.watch().start();
+            connection.resetConnectBackoff();
+            start(connection.channel().newCall(method, connection.unaryOptions()), request, response);
+        });
+        return response;
+    }
+
     private static <Q, A> void start(ClientCall<Q, A> call, Q request, CompletableFuture<A> response) {
         ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
             private A value;

@@ -224,6 +224,18 @@ public final class Assignments {
         return mustRefetch[0];
     }
 
+    /**
+     * Gives up a partition and reports it as lost. The caller must restart the stream, so that the server assigns the
+     * partition again at its committed offset.
+     */
+    void abandon(AssignedPartition partition) {
+        lock.change(() -> {
+            if (assigned.remove(partition.partition, partition) || suspended.remove(partition.partition, partition)) {
+                events.add(new AssignmentEvent(Change.LOST, partition));
+            }
+        });
+    }
+
     // ---- seeks
 
     /**

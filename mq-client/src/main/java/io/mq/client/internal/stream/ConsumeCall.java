@@ -9,6 +9,7 @@ import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.Credit;
+import io.mq.proto.Drain;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
 import io.mq.proto.Settlements;
@@ -69,6 +70,10 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
 
     public void send(Settlements settlements) {
         call.sendMessage(ConsumeRequest.newBuilder().setSettle(settlements).build());
+    }
+
+    public void drain() {
+        call.sendMessage(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
     }
 
     public void release(TopicPartition partition, long generation) {

@@ -211,6 +211,38 @@ public final class Errors {
                 false);
     }
 
+    public static MqException alreadySettled(Object message) {
+        return clientError(Code.ABORTED, Reasons.LEASE_LOST, message + " is already settled, or its receiver has stopped", false, false);
+    }
+
+    public static MqException transactionTooLarge(String limit) {
+        return clientError(
+                Code.INVALID_ARGUMENT,
+                MqException.TRANSACTION_TOO_LARGE,
+                "the transaction would exceed %s; split the work into smaller transactions".formatted(limit),
+                false,
+                false);
+    }
+
+    public static MqException transactionTimeout(Duration timeout) {
+        return clientError(
+                Code.ABORTED,
+                MqException.TRANSACTION_TIMEOUT,
+                "the transaction was rolled back after its timeout of %s; commit sooner, or raise the timeout"
+                        .formatted(format(timeout)),
+                true,
+                false);
+    }
+
+    public static MqException rolledBack(String why) {
+        return clientError(Code.ABORTED, Reasons.TRANSACTION_ROLLED_BACK, "the transaction was rolled back " + why, true, false);
+    }
+
+    public static MqException transactionUnconfirmed(MqException last) {
+        return unconfirmed("the transaction may or may not have taken effect; the last attempt to find out failed with: "
+                + last.getMessage());
+    }
+
     public static MqException corrupt(TopicPartition partition, String damage) {
         return clientError(
                 Code.DATA_LOSS,

@@ -24,5 +24,23 @@ public final class Reasons {
     /** The server ended the subscription because the consumer accepted no messages for too long. */
     public static final String SUBSCRIBER_STALLED = "SUBSCRIBER_STALLED";
 
+    /** The message was already settled, or leased again. */
+    public static final String LEASE_LOST = "LEASE_LOST";
+
+    /** The server is short of memory, or too many calls are waiting. */
+    public static final String BROKER_BUSY = "BROKER_BUSY";
+
+    /** The user has exceeded a quota. */
+    public static final String QUOTA_EXCEEDED = "QUOTA_EXCEEDED";
+
+    /** No request with this transaction id has taken effect, or ever will. */
+    public static final String TRANSACTION_ROLLED_BACK = "TRANSACTION_ROLLED_BACK";
+
+    /** The transaction was never prepared, or is complete. */
+    public static final String TRANSACTION_NOT_FOUND = "TRANSACTION_NOT_FOUND";
+
+    /** The transaction is prepared, so it cannot be forgotten. */
+    public static final String TRANSACTION_UNDECIDED = "TRANSACTION_UNDECIDED";
+
     private Reasons() {}
 }

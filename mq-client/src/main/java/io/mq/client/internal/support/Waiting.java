@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Waits for futures on behalf of the client's blocking methods. */
 public final class Waiting {
@@ -36,6 +37,41 @@ public final class Waiting {
                     .withDescription(what + ": interrupted")
                     .withCause(e)
                     .asRuntimeException());
+        }
+    }
+
+    /** Like {@link #on}, but keeps waiting after an interrupt, and leaves the thread's interrupt flag set. */
+    public static <T> T uninterruptibly(CompletableFuture<T> future, Duration atMost, String what) {
+        long until = System.nanoTime() + atMost.toNanos();
+        boolean wasInterrupted = false;
+        try {
+            for (Duration left = atMost; ; left = Duration.ofNanos(Math.max(0, until - System.nanoTime()))) {
+                try {
+                    return on(future, left, what);
+                } catch (MqException e) {
+                    if (!Thread.interrupted()) {
+                        throw e;
+                    }
+                    wasInterrupted = true;
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Sleeps for the whole time, and leaves the thread's interrupt flag set if it was interrupted. */
+    public static void pause(long nanos) {
+        long until = System.nanoTime() + nanos;
+        boolean wasInterrupted = false;
+        for (long left = nanos; left > 0; left = until - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+            wasInterrupted |= Thread.interrupted();
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -39,7 +39,7 @@ final class OpenTelemetrySendSpan implements SendSpan {
 
     @Override
     public void stored(int partition, long offset) {
-        if (span.isRecording()) {
+        if (span.isRecording() && partition >= 0) {
             span.setAttribute(Conventions.PARTITION, Integer.toString(partition));
             if (offset >= 0) {
                 span.setAttribute(Conventions.MESSAGE_ID, Conventions.messageId(partition, offset));

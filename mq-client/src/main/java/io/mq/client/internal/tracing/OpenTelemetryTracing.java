@@ -3,6 +3,8 @@ package io.mq.client.internal.tracing;
 import io.mq.batch.Record;
 import io.mq.client.ConsumedBatch;
 import io.mq.client.ConsumerConfig;
+import io.mq.client.LeasedMessage;
+import io.opentelemetry.api.trace.Span;
 import io.mq.client.MessageListener;
 import io.mq.client.QueueListener;
 import io.mq.client.TopicPartition;
@@ -59,6 +61,26 @@ final class OpenTelemetryTracing implements Tracing {
     @Override
     public List<ConsumedBatch> poll(ConsumerConfig config, Supplier<List<ConsumedBatch>> poll) {
         return isOn() ? new ConsumerSpans(tracer, config).poll(poll) : poll.get();
+    }
+
+    @Override
+    public void received(String group, LeasedMessage message) {
+        if (isOn()) {
+            WorkerSpans.received(tracer, group, message);
+        }
+    }
+
+    @Override
+    public void transaction(String operation, Runnable call) {
+        Span span = isOn() ? Conventions.span(tracer, "settle", operation, null).startSpan() : Span.getInvalid();
+        try {
+            call.run();
+        } catch (RuntimeException e) {
+            Conventions.recordOutcome(span, e);
+            throw e;
+        } finally {
+            span.end();
+        }
     }
 
     @Override

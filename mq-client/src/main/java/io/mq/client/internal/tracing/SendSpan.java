@@ -14,6 +14,7 @@ public interface SendSpan {
     /**
      * Ends the span successfully.
      *
+     * @param partition negative for a message in a transaction, whose partition the server chooses
      * @param offset negative for a scheduled message, which has no offset yet
      */
     void stored(int partition, long offset);

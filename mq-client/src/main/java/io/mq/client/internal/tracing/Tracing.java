@@ -3,6 +3,7 @@ package io.mq.client.internal.tracing;
 import io.mq.batch.Record;
 import io.mq.client.ConsumedBatch;
 import io.mq.client.ConsumerConfig;
+import io.mq.client.LeasedMessage;
 import io.mq.client.MessageListener;
 import io.mq.client.QueueListener;
 import io.mq.client.SettlementListener;
@@ -62,6 +63,14 @@ public interface Tracing {
     /** Runs a poll and returns its result. */
     default List<ConsumedBatch> poll(ConsumerConfig config, Supplier<List<ConsumedBatch>> poll) {
         return poll.get();
+    }
+
+    /** Records that a receiver has returned a message. */
+    default void received(String group, LeasedMessage message) {}
+
+    /** Runs the call that commits or prepares a transaction. */
+    default void transaction(String operation, Runnable call) {
+        call.run();
     }
 
     /** Traces a commit until its outcome is known. */

@@ -63,9 +63,20 @@ final class WorkerSpans {
         config.settlementListener().onSettled(message, state, failure);
     }
 
+    /** Records a receiver's poll, with a link to the span that sent the message. */
+    static void received(Tracer tracer, String group, LeasedMessage message) {
+        SpanBuilder span = Conventions.span(tracer, "receive", "poll", message.topic());
+        SpanContext creation = TraceHeaders.read(message.headers()::get);
+        start(creation.isValid() ? span.addLink(creation) : span, group, message).end();
+    }
+
     private Span start(SpanBuilder span, LeasedMessage message) {
+        return start(span, config.group(), message);
+    }
+
+    private static Span start(SpanBuilder span, String group, LeasedMessage message) {
         return Conventions.withMessage(span, message.partition(), message.offset())
-                .setAttribute(Conventions.GROUP, config.group())
+                .setAttribute(Conventions.GROUP, group)
                 .setAttribute("messaging.mq.message.delivery_attempt", message.attempt())
                 .startSpan();
     }

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tracks all leases that a worker holds, including those received on earlier streams. Every lease ends with a
- * settlement: either the listener's result, or a release if the listener never started on the message.
+ * Tracks all leases that a worker holds, including those received on earlier streams. Every lease ends with the
+ * application's settlement or transaction, or with a release if the application never got the message.
  *
  * <p>Confined to the event loop.
  */
@@ -28,10 +28,7 @@ final class HeldLeases implements Settler.Owner {
 
     private static final Settlement RELEASE = SettleException.release().settlement();
 
-    private record Key(int partition, ByteString bytes) {}
-
-    private final ListenerThreads threads;
-    private final SettlementReports reports;
+    private final WorkerSession session;
     private final Settler settler;
 
     /** The held leases, in order of arrival. */
@@ -45,49 +42,56 @@ final class HeldLeases implements Settler.Owner {
      */
     private long firstOfStream;
 
-    /**
-     * Creates an empty set of leases.
-     *
-     * @param onRetry runs when failed settlements are ready to be resent
-     */
-    HeldLeases(Connection connection, ListenerThreads threads, SettlementReports reports, Runnable onRetry) {
-        this.threads = threads;
-        this.reports = reports;
-        this.settler = new Settler(connection, this, onRetry);
+    HeldLeases(Connection connection, WorkerSession session) {
+        this.session = session;
+        this.settler = new Settler(connection, this, session::advance);
     }
 
     Settler settler() {
         return settler;
     }
 
-    void receive(ReceiveResponse leased) {
+    List<Lease> receive(ReceiveResponse leased) {
         Duration length = Times.of(leased.getLease());
         long now = System.nanoTime();
-        Map<Key, Lease> lastOfKey = new HashMap<>();
-        List<Lease> firsts = new ArrayList<>();
+        List<Lease> received = new ArrayList<>(leased.getMessagesCount());
         for (io.mq.proto.Message message : leased.getMessagesList()) {
-            Lease lease = new Lease(message, arrived++, length, now);
-            held.add(lease);
-            Lease before =
-                    message.hasKey() ? lastOfKey.put(new Key(message.getPartition(), message.getKey()), lease) : null;
-            if (before == null) {
-                firsts.add(lease);
-            } else {
-                before.successor = lease;
-            }
+            received.add(new Lease(session, message, arrived++, length, now));
         }
-        firsts.forEach(threads::submit);
+        held.addAll(received);
+        return received;
     }
 
-    /** Queues the settlements of the messages that the listener has finished. */
-    void collectSettlements() {
-        for (ListenerThreads.Finished finished : threads.takeFinished()) {
-            finished.lease().settlement = finished.settlement();
-            settler.add(finished.lease());
-            if (finished.settlement().getAction() != Action.ACK) {
-                dropFrom(finished.lease());
-            }
+    /** Queues the settlement of a message that the application has finished. */
+    void settle(Lease lease, Settlement settlement) {
+        lease.settlement = settlement;
+        settler.add(lease);
+        if (settlement.getAction() != Action.ACK) {
+            dropFrom(lease);
         }
+    }
+
+    /** Forgets a lease that a transaction has acked. */
+    void removeTransacted(Lease lease) {
+        settled(lease, DeliveryState.DONE, null);
+    }
+
+    boolean isUnsettled(Lease lease) {
+        return lease.settlement == null && held.contains(lease);
+    }
+
+    List<Lease> unsettled() {
+        return held.stream().filter(lease -> lease.settlement == null).toList();
+    }
+
+    /** Returns whether any settlement is waiting for its response. */
+    boolean isSettling() {
+        return held.stream().anyMatch(lease -> lease.settlement != null);
+    }
+
+    /** Returns whether any settlement other than an ack is waiting for its response. */
+    boolean isReturning() {
+        return held.stream().anyMatch(lease -> lease.settlement != null && lease.settlement.getAction() != Action.ACK);
     }
 
     void renewDue() {
@@ -110,14 +114,18 @@ final class HeldLeases implements Settler.Owner {
     @Override
     public void renewed(Lease lease, long askedNanos) {
         if (lease.renewed(askedNanos)) {
-            threads.submit(lease);
+            session.onConfirmed(lease);
         }
     }
 
     @Override
     public void notRenewed(Lease lease) {
+        if (lease.isTransacted()) {
+            return;
+        }
         lease.message.loseLease();
         dropFrom(lease);
+        session.onLost(lease);
     }
 
     @Override
@@ -128,9 +136,9 @@ final class HeldLeases implements Settler.Owner {
         }
         if (failure != null) {
             dropFrom(lease);
+            session.onLost(lease);
         }
-        reports.add(
-                lease.message, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
+        session.onSettled(lease, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
     }
 
     /**

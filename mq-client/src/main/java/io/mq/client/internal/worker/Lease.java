@@ -5,6 +5,7 @@ import io.mq.client.internal.support.Times;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The state of a message that a worker holds, from its arrival until the server responds to its settlement.
@@ -12,7 +13,7 @@ import java.time.Duration;
  * <p>The synchronized methods coordinate the event loop and the listener threads. Everything else is confined to the
  * event loop.
  */
-final class Lease {
+public final class Lease {
 
     private enum Phase {
         WAITING,
@@ -25,6 +26,18 @@ final class Lease {
         DROPPED
     }
 
+    static final Settlement ACK = Settlement.newBuilder().setAction(Action.ACK).build();
+
+    /** How far a transaction has got with the message's ack. */
+    enum Enlistment {
+        NONE,
+        OPEN,
+        ROLLED_BACK,
+        /** Committed or prepared, so the lease has ended on the server. */
+        TRANSACTED
+    }
+
+    final WorkerSession session;
     final LeasedMessage message;
     final String token;
 
@@ -48,14 +61,21 @@ final class Lease {
     /** Whether the server may have applied the settlement although no response confirmed it. */
     boolean outcomeUnknown;
 
+    /** Completes with the result of a receiver's settlement. Null if nobody waits for it. */
+    CompletableFuture<Void> result;
+
+    /** Written by the thread that runs the transaction. */
+    volatile Enlistment enlistment = Enlistment.NONE;
+
     private final Duration length;
     private Phase phase = Phase.WAITING;
 
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
-    Lease(io.mq.proto.Message leased, long number, Duration length, long nowNanos) {
-        this.message = new LeasedMessage(leased);
+    Lease(WorkerSession session, io.mq.proto.Message leased, long number, Duration length, long nowNanos) {
+        this.session = session;
+        this.message = new LeasedMessage(leased, this);
         this.token = leased.getToken();
         this.number = number;
         this.length = length;
@@ -68,6 +88,10 @@ final class Lease {
                 ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
                 : settlement.toBuilder();
         return request.setToken(token).build();
+    }
+
+    boolean isTransacted() {
+        return enlistment == Enlistment.TRANSACTED;
     }
 
     synchronized boolean tryStart(long nowNanos) {

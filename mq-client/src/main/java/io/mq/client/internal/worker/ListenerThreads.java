@@ -23,8 +23,8 @@ import java.util.Set;
 final class ListenerThreads {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
-    private static final Settlement ACK =
-            Settlement.newBuilder().setAction(Action.ACK).build();
+    private static final Settlement NOT_COMMITTED =
+            SettleException.nack("the listener did not commit the transaction that acks the message").settlement();
 
     /** A message that the listener has finished, with the resulting settlement. */
     record Finished(Lease lease, Settlement settlement) {}
@@ -80,7 +80,7 @@ final class ListenerThreads {
     private void run(Lease first) {
         Lease lease = first;
         while (lease != null && !stopped && lease.tryStart(System.nanoTime())) {
-            Settlement settlement = work(lease.message);
+            Settlement settlement = afterTransaction(lease, work(lease.message));
             if (addFinished(new Finished(lease, settlement))) {
                 onFinished.run();
             }
@@ -90,10 +90,19 @@ final class ListenerThreads {
         }
     }
 
+    /** Once a message has joined a transaction, only that transaction's commit may ack it. */
+    private static Settlement afterTransaction(Lease lease, Settlement outcome) {
+        return switch (lease.enlistment) {
+            case NONE -> outcome;
+            case OPEN, ROLLED_BACK -> outcome.getAction() == Action.ACK ? NOT_COMMITTED : outcome;
+            case TRANSACTED -> Lease.ACK;
+        };
+    }
+
     private Settlement work(LeasedMessage message) {
         try {
             listener.onMessage(message);
-            return ACK;
+            return Lease.ACK;
         } catch (SettleException e) {
             return e.settlement();
         } catch (Throwable e) {

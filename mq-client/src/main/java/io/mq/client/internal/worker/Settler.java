@@ -128,17 +128,22 @@ final class Settler {
 
     private static Frame nextFrame(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
-        Settlements.Builder settlements = Settlements.newBuilder();
+        List<Settlement> settlements = new ArrayList<>();
         int bytes = 0;
+        int failures = 0;
         while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
             Lease lease = queue.waiting.pollFirst();
             Settlement settlement = lease.toSettlement();
-            leases.add(lease);
-            settlements.addSettlements(settlement);
+            // Acks and renewals go first, oldest first. The others follow newest first, because each of them revokes
+            // the later leases of its key, whose own nacks would then not count as attempts.
+            int index = leases.size() - failures;
+            leases.add(index, lease);
+            settlements.add(index, settlement);
+            failures += settlement.getAction() == Action.ACK || settlement.getAction() == Action.RENEW ? 0 : 1;
             bytes += settlement.getSerializedSize();
         }
         queue.busy = true;
-        return new Frame(queue, leases, settlements.build(), System.nanoTime());
+        return new Frame(queue, leases, Settlements.newBuilder().addAllSettlements(settlements).build(), System.nanoTime());
     }
 
     void onResponse(SettleResponse response) {

@@ -1,6 +1,8 @@
 package io.mq.client.internal.worker;
 
+import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
+import java.util.List;
 import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettlementListener;
@@ -25,21 +27,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The client side of the queue protocol for one worker, across reconnects.
- *
- * <p>The worker enforces its prefetch limit by granting credit. It avoids the protocol's {@code prefetch} field for two
- * reasons. First, the server applies that field per stream, and so ignores leases that the worker still holds from
- * before a reconnect. Second, when a closing worker releases its messages, the server would send them straight back to
- * fill the prefetch again.
+ * The client side of the queue protocol for one member of a group, across reconnects. It renews and settles leases.
+ * Subclasses pass the messages to the application, and grant credit.
  *
  * <p>Confined to the event loop, except for methods marked as thread-safe.
  */
-public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall> {
+public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall> {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
-
-    /** An effectively unlimited byte credit. A worker limits only the number of messages. */
-    private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
 
     /**
      * How often the worker renews leases that it received before a reconnect. When the server notices that the old
@@ -54,38 +49,61 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
      */
     private static final int CHECKS_PER_LEASE = 6;
 
-    private final WorkerConfig config;
-    private final Connection connection;
-    private final ReconnectingStream<ConsumeCall> stream;
-    private final HeartbeatMonitor heartbeatMonitor;
-    private final ListenerThreads threads;
-    private final SettlementReports reports;
-    private final HeldLeases leases;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    final Connection connection;
+    final ReconnectingStream<ConsumeCall> stream;
+    final HeldLeases leases;
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private String consumerId;
+    private final ConsumeInit.Builder init;
+    private final HeartbeatMonitor heartbeatMonitor;
 
     /** The shortest lease duration that the server has granted, or null before the first message. */
     private Duration shortestLease;
 
     private ClientLoop.Timer renewals = () -> {};
     private ClientLoop.Timer inheritedRenewal = () -> {};
-    private boolean closing;
 
-    public WorkerSession(
-            WorkerConfig config, QueueListener listener, SettlementListener settlements, Connection connection) {
-        this.config = config;
+    /** Whether the session ends as soon as its leases are settled. */
+    boolean closing;
+
+    WorkerSession(ConsumeInit.Builder init, Connection connection) {
+        this.init = init.setAckMode(io.mq.proto.AckMode.QUEUE);
         this.connection = connection;
         this.stream = new ReconnectingStream<>(connection, this);
         this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
-        this.threads = new ListenerThreads(
-                listener,
-                config.concurrency(),
-                connection.callbacks(),
-                () -> connection.loop().later(this::advance));
-        this.reports = new SettlementReports(settlements, connection.callbacks());
-        this.leases = new HeldLeases(connection, threads, reports, this::advance);
-        this.consumerId = config.consumerId().orElse("");
+        this.leases = new HeldLeases(connection, this);
+    }
+
+    /** Called when the server has accepted a stream, which starts without credit. */
+    void onOpened() {}
+
+    abstract void onLeased(List<Lease> arrived, ReceiveResponse response);
+
+    void onDrained() {}
+
+    /** Called when a lease was renewed whose message had been withheld, because the lease might have expired. */
+    void onConfirmed(Lease lease) {}
+
+    /** Called when the server has refused to renew or settle a lease. */
+    void onLost(Lease lease) {}
+
+    /** Reports the settlement of a delivered message. Exactly one of {@code state} and {@code failure} is null. */
+    abstract void onSettled(Lease lease, DeliveryState state, MqException failure);
+
+    /** Called on any thread when a transaction has acked these leases, or prepared their acks. */
+    void onTransacted(List<Lease> acked) {}
+
+    /** Called on any thread when a transaction has rolled back. The list is empty if the server did the nacks. */
+    void onRolledBack(List<Lease> unsettled) {}
+
+    /** Runs after every event. Sends pending settlements and credit, and finishes a close once no leases remain. */
+    abstract void advance();
+
+    /** Called once, after the stream was closed. Must lead to the completion of {@link #ended}. */
+    abstract void onShutDown(MqException why);
+
+    String group() {
+        return init.getConsumerGroup();
     }
 
     /** Opens the first stream. The returned future fails if no stream opens within the deadline. Thread-safe. */
@@ -101,14 +119,6 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
 
     @Override
     public void start(ConsumeCall call) {
-        ConsumeInit.Builder init = ConsumeInit.newBuilder()
-                .setAckMode(io.mq.proto.AckMode.QUEUE)
-                .addTopics(config.topic())
-                .setConsumerGroup(config.group())
-                .setConsumerId(consumerId)
-                .setStart(config.start().toProto())
-                .setKeyRuns(config.keyRuns());
-        config.lease().map(Times::toProto).ifPresent(init::setLease);
         call.start(init.build());
     }
 
@@ -132,6 +142,8 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
             leased(response.getLeased());
         } else if (response.hasSettled()) {
             leases.settler().onResponse(response.getSettled());
+        } else if (response.hasDrained()) {
+            onDrained();
         } else if (response.hasReady()) {
             stream.opened(() -> opened(response.getReady()));
         }
@@ -139,10 +151,10 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     private void opened(ConsumeReady ready) {
-        consumerId = ready.getConsumerId();
+        init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
-        giveCredit(stream.currentCall(), config.prefetch() - leases.countWithoutSettlementSent(), CREDIT_BYTES);
+        onOpened();
     }
 
     private void renewInherited() {
@@ -155,7 +167,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
     }
 
     private void leased(ReceiveResponse leased) {
-        leases.receive(leased);
+        onLeased(leases.receive(leased), leased);
         if (closing) {
             leases.dropAllUnstarted();
         }
@@ -170,31 +182,6 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         }
     }
 
-    /**
-     * Runs after every event. Sends pending settlements and credit, reports results, and finishes a close once no
-     * leases remain.
-     */
-    private void advance() {
-        if (stream.isClosed()) {
-            return;
-        }
-        leases.collectSettlements();
-        if (stream.isOpen()) {
-            ConsumeCall call = stream.currentCall();
-            giveCredit(call, leases.settler().send(call), 0);
-        }
-        reports.flush();
-        if (closing && leases.isEmpty()) {
-            shutDown(Errors.closed("the worker"));
-        }
-    }
-
-    private void giveCredit(ConsumeCall call, long messages, long bytes) {
-        if (!closing && (messages > 0 || bytes > 0)) {
-            call.send(Credit.newBuilder().setMessages(messages).setBytes(bytes).build());
-        }
-    }
-
     @Override
     public void ended(ConsumeCall from, MqException why) {
         if (from != stream.currentCall()) {
@@ -205,7 +192,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
             return;
         }
         if (stream.firstOutcome().isDone()) {
-            LOG.log(Level.WARNING, "A worker of group {0} has stopped: {1}", config.group(), why.getMessage());
+            LOG.log(Level.WARNING, "A worker of group {0} has stopped: {1}", group(), why.getMessage());
         }
         shutDown(why);
     }
@@ -217,18 +204,7 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         leases.interrupted();
     }
 
-    /** Starts a graceful shutdown, which ends when all leases are settled or after {@code atMost}. Thread-safe. */
-    public void finish(Duration atMost) {
-        threads.stop();
-        connection.loop().later(() -> {
-            ClientLoop.Timer unused = connection.loop().after(atMost, () -> shutDown(Errors.closed("the worker")));
-            closing = true;
-            leases.dropAllUnstarted();
-            advance();
-        });
-    }
-
-    private void shutDown(MqException why) {
+    void shutDown(MqException why) {
         if (stream.isClosed()) {
             return;
         }
@@ -240,20 +216,11 @@ public final class WorkerSession implements ConsumeCall.Owner, ReconnectingStrea
         // would never be dead-lettered.
         stream.close(why, leases.isEmpty());
         leases.abandonAll(why);
-        threads.close();
-        reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
+        onShutDown(why);
     }
 
     /** Returns a future that completes when the worker has stopped. Thread-safe. */
     public CompletableFuture<Void> end() {
         return ended;
-    }
-
-    /**
-     * Returns whether the caller is running in a listener or on the event loop. The worker's shutdown waits for those
-     * threads, so they would deadlock if they waited for the shutdown. Thread-safe.
-     */
-    public boolean needsCurrentThread() {
-        return threads.isCurrent() || reports.isCurrent() || connection.loop().isCurrent();
     }
 }

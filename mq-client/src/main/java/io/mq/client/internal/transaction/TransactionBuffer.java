@@ -1,0 +1,119 @@
+package io.mq.client.internal.transaction;
+
+import com.google.protobuf.ByteString;
+import io.mq.batch.Record;
+import io.mq.client.MqException;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.tracing.SendSpan;
+import io.mq.client.internal.worker.Lease;
+import io.mq.client.internal.worker.TransactedAcks;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionPublish;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The sends and acks of one transaction, within the limits of one request. Not thread-safe. */
+final class TransactionBuffer {
+
+    /** The server's limit for each of a request's lists. */
+    private static final int ENTRIES_MAX = 1000;
+
+    /** The server's limit for the messages of a request, and also for its acks. */
+    private static final int MESSAGES_MAX = 10_000;
+
+    /** The most that protobuf adds to a field: its tag and length. */
+    private static final int FIELD_BYTES = 6;
+
+    private final int bytesMax;
+
+    /** The request entries, keyed by their encoded topic, partition and due time. */
+    private final Map<ByteString, TransactionPublish.Builder> publishes = new LinkedHashMap<>();
+
+    private final TransactedAcks acks = new TransactedAcks();
+    private final List<SendSpan> spans = new ArrayList<>();
+    private long bytes;
+    private int messageCount;
+    private int ackCount;
+    private int ackEntries;
+
+    TransactionBuffer(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /**
+     * Copies a message into the buffer.
+     *
+     * @param entry the topic, partition and due time
+     * @param span null if tracing is off
+     */
+    void send(TransactionPublish entry, Record record, SendSpan span) {
+        ByteString destination = entry.toByteString();
+        boolean isNew = !publishes.containsKey(destination);
+        require(messageCount < MESSAGES_MAX, "messages", MESSAGES_MAX);
+        require(!isNew || publishes.size() < ENTRIES_MAX, "combinations of topic, partition and due time", ENTRIES_MAX);
+        long overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
+        io.mq.proto.Record message = toProto(span == null ? record : span.addContextTo(record));
+        if (span != null && bytes + overhead + message.getSerializedSize() > bytesMax) {
+            span.contextDropped();
+            message = toProto(record);
+        }
+        reserve(overhead + message.getSerializedSize());
+        publishes.computeIfAbsent(destination, key -> entry.toBuilder()).addMessages(message);
+        messageCount++;
+        if (span != null) {
+            spans.add(span);
+        }
+    }
+
+    private static io.mq.proto.Record toProto(Record record) {
+        var proto = io.mq.proto.Record.newBuilder().setPayload(ByteString.copyFrom(record.payload().duplicate()));
+        record.key().ifPresent(key -> proto.setKey(ByteString.copyFrom(key.duplicate())));
+        record.headers().forEach(header -> proto.putHeaders(header.name(), header.value()));
+        return proto.build();
+    }
+
+    void ack(Lease lease) {
+        boolean isNew = acks.needsEntry(lease);
+        require(ackCount < MESSAGES_MAX, "acks", MESSAGES_MAX);
+        require(!isNew || ackEntries < ENTRIES_MAX, "workers and receivers", ENTRIES_MAX);
+        reserve(acks.charsOf(lease) + FIELD_BYTES * (isNew ? 4L : 1L));
+        acks.add(lease);
+        ackCount++;
+        ackEntries += isNew ? 1 : 0;
+    }
+
+    private void reserve(long more) {
+        require(bytes + more <= bytesMax, "bytes (the client's transactionBytesMax)", bytesMax);
+        bytes += more;
+    }
+
+    private static void require(boolean fits, String unit, int limit) {
+        if (!fits) {
+            throw Errors.transactionTooLarge(limit + " " + unit);
+        }
+    }
+
+    TransactRequest.Builder toRequest() {
+        TransactRequest.Builder request = TransactRequest.newBuilder().addAllAcks(acks.toProto());
+        publishes.values().forEach(request::addPublishes);
+        return request;
+    }
+
+    /** Empties the buffer after a commit or prepare. */
+    void transacted() {
+        acks.transacted();
+        spans.forEach(span -> span.stored(-1, -1));
+        spans.clear();
+        publishes.clear();
+    }
+
+    /** Empties the buffer, and has the acked messages redelivered. */
+    void rolledBack(MqException why) {
+        acks.rolledBack();
+        spans.forEach(span -> span.failed(why));
+        spans.clear();
+        publishes.clear();
+    }
+}

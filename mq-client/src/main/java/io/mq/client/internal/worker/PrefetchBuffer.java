@@ -1,0 +1,192 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.MqException;
+import io.mq.proto.Credit;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A receiver's messages that have not been polled yet, and the credit that bounds them. Buffered messages and unused
+ * credit together stay within the prefetch limits. Polled messages do not count, so a transaction can take more
+ * messages than the prefetch.
+ *
+ * <p>Thread-safe.
+ */
+final class PrefetchBuffer {
+
+    /** A drain number that is never reached. */
+    static final long NO_DRAIN = Long.MAX_VALUE;
+
+    private record Entry(Lease lease, int bytes) {}
+
+    private final int messagesMax;
+    private final long bytesMax;
+    private final Runnable wakeLoop;
+    private final Queue<Entry> entries = new ArrayDeque<>();
+    private long bytes;
+
+    private long creditMessages;
+
+    /** Negative if the server's last response exceeded the credit. */
+    private long creditBytes;
+
+    /** Whether the application wants messages. Without prefetch, each poll asks for only one. */
+    private boolean hasDemand;
+
+    private boolean isLoopWoken;
+
+    /** The number of {@link #suspend} calls that the event loop has not handled yet. */
+    private int suspensions;
+
+    private long drainsRequested;
+    private long drainsCompleted;
+    private boolean isStopped;
+    private MqException failure;
+
+    /** @param wakeLoop makes the event loop ask for {@link #takeCredit} and {@link #pendingDrain}; must not block */
+    PrefetchBuffer(int messagesMax, long bytesMax, Runnable wakeLoop) {
+        this.messagesMax = bytesMax == 0 ? 0 : messagesMax;
+        // The server sends nothing without byte credit, and refuses credit that overflows.
+        this.bytesMax = Math.max(1, Math.min(bytesMax, Long.MAX_VALUE / 4));
+        this.wakeLoop = wakeLoop;
+    }
+
+    /**
+     * Removes the oldest message. Returns null if there is none when the time is up, the given drain completes, the
+     * receiver closes or the thread is interrupted.
+     *
+     * @throws MqException if the receiver has failed
+     */
+    synchronized Lease take(long untilNanos, long drain) {
+        while (entries.isEmpty()) {
+            if (failure != null) {
+                throw failure;
+            }
+            if (isStopped || drainsCompleted >= drain) {
+                return null;
+            }
+            setDemand(true);
+            if (!tryWait(untilNanos - System.nanoTime())) {
+                return null;
+            }
+        }
+        Entry oldest = entries.remove();
+        bytes -= oldest.bytes;
+        setDemand(messagesMax > 0);
+        return oldest.lease;
+    }
+
+    private boolean tryWait(long nanos) {
+        try {
+            TimeUnit.NANOSECONDS.timedWait(this, nanos);
+            return nanos > 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void setDemand(boolean wanted) {
+        hasDemand = wanted;
+        if (!isLoopWoken && isCreditDue()) {
+            isLoopWoken = true;
+            wakeLoop.run();
+        }
+    }
+
+    /** Credit is granted half a window at a time, to save requests. */
+    private boolean isCreditDue() {
+        return hasDemand && (entries.size() + creditMessages <= messagesMax / 2 || bytes + creditBytes <= bytesMax / 2);
+    }
+
+    /** Returns the credit to send now, or null if none is due. */
+    synchronized Credit takeCredit() {
+        isLoopWoken = false;
+        if (!isCreditDue()) {
+            return null;
+        }
+        long moreMessages = Math.max(0, Math.max(1, messagesMax) - entries.size() - creditMessages);
+        long moreBytes = Math.max(0, bytesMax - bytes - creditBytes);
+        creditMessages += moreMessages;
+        creditBytes += moreBytes;
+        return Credit.newBuilder().setMessages(moreMessages).setBytes(moreBytes).build();
+    }
+
+    synchronized void useCredit(int messages, long usedBytes) {
+        creditMessages -= messages;
+        creditBytes -= usedBytes;
+    }
+
+    synchronized boolean hasCredit() {
+        return creditMessages > 0;
+    }
+
+    /** Adds a message, and returns whether that made the buffer non-empty. */
+    synchronized boolean add(Lease lease, int size) {
+        if (suspensions > 0 || isStopped) {
+            return false;
+        }
+        entries.add(new Entry(lease, size));
+        bytes += size;
+        notifyAll();
+        return entries.size() == 1;
+    }
+
+    /** Returns whether a poll would return or throw without waiting. */
+    synchronized boolean isReady() {
+        return isStopped || !entries.isEmpty();
+    }
+
+    /** Asks for a drain that starts after this call, and returns its number. */
+    synchronized long requestDrain() {
+        hasDemand = true;
+        wakeLoop.run();
+        return ++drainsRequested;
+    }
+
+    /** Returns the number of the latest drain request, or 0 if it has been completed. */
+    synchronized long pendingDrain() {
+        return drainsRequested > drainsCompleted ? drainsRequested : 0;
+    }
+
+    /** Records that the server has no credit left, and completes the drain requests up to the given number. */
+    synchronized void drained(long drain) {
+        creditMessages = 0;
+        creditBytes = 0;
+        if (drain > drainsCompleted && suspensions == 0) {
+            drainsCompleted = drain;
+            hasDemand &= messagesMax > 0 || drainsRequested > drain;
+            notifyAll();
+        }
+    }
+
+    /** Stops granting credit, unless a poll is waiting. */
+    synchronized void cancelDemand() {
+        hasDemand = false;
+        notifyAll();
+    }
+
+    /** Forgets the buffered messages, and ignores new ones until {@link #resume}. The caller must release them all. */
+    synchronized void suspend() {
+        suspensions++;
+        entries.clear();
+        bytes = 0;
+    }
+
+    synchronized void resume() {
+        suspensions--;
+    }
+
+    /** Ends all polls. They throw {@code why}, unless it is null. Returns false if the buffer was already stopped. */
+    synchronized boolean stop(MqException why) {
+        if (isStopped) {
+            return false;
+        }
+        isStopped = true;
+        failure = why;
+        entries.clear();
+        notifyAll();
+        return true;
+    }
+}

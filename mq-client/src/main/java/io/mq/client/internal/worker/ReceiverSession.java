@@ -1,0 +1,348 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.DeliveryState;
+import io.mq.client.LeasedMessage;
+import io.mq.client.MqException;
+import io.mq.client.ReceiverConfig;
+import io.mq.client.SettleException;
+import io.mq.client.internal.connection.ClientLoop;
+import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
+import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Times;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.Credit;
+import io.mq.proto.ReceiveResponse;
+import io.mq.proto.Settlement;
+import io.mq.proto.Settlement.Action;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The session of a {@link io.mq.client.QueueReceiver}, from which the application pulls messages.
+ *
+ * <p>After a rollback, a lost lease or a reconnect, the prefetched messages may be out of order or no longer leased.
+ * The session then <em>rewinds</em>: it drains its credit, releases all that it has not delivered, and grants new
+ * credit only when the server has confirmed the nacks and releases. Delivery thus resumes with the oldest message.
+ *
+ * <p>The public methods that this class adds are thread-safe. Everything else is confined to the event loop.
+ */
+public final class ReceiverSession extends WorkerSession {
+
+    /** How long a poll waits for the server's confirmation after its own timeout has passed. */
+    private static final Duration DRAIN_GRACE = Duration.ofSeconds(1);
+
+    private final PrefetchBuffer buffer;
+    private final Settlement redelivery;
+
+    /** The futures of the {@link #close} calls that are waiting for the server. */
+    private final List<CompletableFuture<Void>> closers = new ArrayList<>();
+
+    private volatile Runnable onAvailable = () -> {};
+    private boolean isRewinding;
+    private boolean isDraining;
+
+    /** The drain request that the drain in flight will complete, or 0. */
+    private long drain;
+
+    /** The call that was half-closed. Its end shows that the server has removed the member. */
+    private ConsumeCall lastCall;
+
+    public ReceiverSession(ReceiverConfig config, Connection connection) {
+        super(init(config), connection);
+        this.buffer = new PrefetchBuffer(config.prefetch(), config.prefetchBytes(), () -> connection.loop().later(this::advance));
+        this.redelivery = SettleException.nack(config.redeliveryDelay(), "rolled back or not acknowledged").settlement();
+    }
+
+    private static ConsumeInit.Builder init(ReceiverConfig config) {
+        ConsumeInit.Builder init = ConsumeInit.newBuilder()
+                .addTopics(config.topic())
+                .setConsumerGroup(config.group())
+                .setConsumerId(config.consumerId().orElse(""))
+                .setStart(config.start().toProto())
+                .setSelector(config.selector())
+                .setPriorityOrder(config.priorityOrder())
+                .setKeyRuns(true)
+                .setKeyAffinity(true);
+        config.lease().map(Times::toProto).ifPresent(init::setLease);
+        return init;
+    }
+
+    /** Returns the next message, or null if none arrives in time and a drain brings none either. */
+    public LeasedMessage poll(Duration atMost) {
+        long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(atMost));
+        LeasedMessage message = take(nanos, PrefetchBuffer.NO_DRAIN);
+        return message != null
+                ? message
+                : take((nanos == 0 ? connection.deadline() : DRAIN_GRACE).toNanos(), buffer.requestDrain());
+    }
+
+    /** Returns the next prefetched message, or null. */
+    public LeasedMessage pollBuffered() {
+        return take(0, PrefetchBuffer.NO_DRAIN);
+    }
+
+    private LeasedMessage take(long nanos, long untilDrain) {
+        long until = System.nanoTime() + nanos;
+        Lease lease = buffer.take(until, untilDrain);
+        while (lease != null && !lease.tryStart(System.nanoTime())) {
+            rewind(() -> {});
+            lease = buffer.take(until, untilDrain);
+        }
+        return lease == null ? null : lease.message;
+    }
+
+    /** Sets the callback, which must neither block nor throw. */
+    public void onAvailable(Runnable callback) {
+        onAvailable = callback;
+        if (buffer.isReady()) {
+            callback.run();
+        }
+    }
+
+    public CompletableFuture<Void> ack(List<Lease> polled) {
+        return settle(polled, Lease.ACK);
+    }
+
+    /** Returns a future that completes on the event loop, when the server has answered for all the leases. */
+    public CompletableFuture<Void> settle(List<Lease> polled, Settlement settlement) {
+        requireOwn(polled);
+        if (ended.isDone() && !polled.isEmpty()) {
+            // The event loop may have stopped.
+            return CompletableFuture.failedFuture(Errors.alreadySettled(polled.get(0).message));
+        }
+        List<CompletableFuture<Void>> results = polled.stream().map(lease -> new CompletableFuture<Void>()).toList();
+        Runnable task = () -> {
+            for (int i = 0; i < polled.size(); i++) {
+                settle(polled.get(i), settlement, results.get(i));
+            }
+        };
+        if (settlement.getAction() != Action.ACK && polled.stream().anyMatch(ReceiverSession::hasKey)) {
+            rewind(task);
+        } else {
+            onLoop(task);
+        }
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new));
+    }
+
+    private void settle(Lease lease, Settlement settlement, CompletableFuture<Void> result) {
+        if (leases.isUnsettled(lease)) {
+            lease.result = result;
+            leases.settle(lease, settlement);
+        } else {
+            result.completeExceptionally(Errors.alreadySettled(lease.message));
+        }
+    }
+
+    /** If a message with a key fails, the server revokes the leases of the later messages with that key. */
+    private static boolean hasKey(Lease lease) {
+        return lease.message.key().isPresent();
+    }
+
+    private void requireOwn(List<Lease> polled) {
+        polled.forEach(lease -> Arguments.require(lease.session == this, "a message came from another receiver"));
+    }
+
+    public void redeliver(List<Lease> polled) {
+        requireOwn(polled);
+        rewind(() -> nack(polled));
+    }
+
+    private void nack(List<Lease> polled) {
+        polled.stream().filter(leases::isUnsettled).forEach(lease -> leases.settle(lease, redelivery));
+    }
+
+    public void releasePrefetched() {
+        buffer.cancelDemand();
+        rewind(() -> {});
+    }
+
+    /** Empties the buffer at once, so that the caller's next poll cannot overtake the messages that go back. */
+    private void rewind(Runnable then) {
+        buffer.suspend();
+        onLoop(() -> {
+            isRewinding = true;
+            drain = 0;
+            leases.dropAllUnstarted();
+            buffer.resume();
+            then.run();
+        });
+    }
+
+    private void onLoop(Runnable task) {
+        connection.loop().later(() -> {
+            task.run();
+            advance();
+        });
+    }
+
+    /** Stops delivery. The future completes when no request is outstanding, or the server is unreachable. */
+    public CompletableFuture<Void> close() {
+        if (ended.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        stopPolls(null);
+        CompletableFuture<Void> quiet = new CompletableFuture<>();
+        rewind(() -> {
+            closing = true;
+            closers.add(quiet);
+        });
+        return quiet;
+    }
+
+    /** Like {@link #close}, but also nacks the messages that were polled. */
+    public CompletableFuture<Void> closeAndNack() {
+        stopPolls(null);
+        rewind(() -> nack(leases.unsettled()));
+        return close();
+    }
+
+    /** Ends the session without waiting for the server. */
+    public void abort(MqException why) {
+        onLoop(() -> {
+            shutDown(why);
+            ended.complete(null);
+        });
+    }
+
+    private void stopPolls(MqException failure) {
+        if (buffer.stop(failure)) {
+            onAvailable.run();
+        }
+    }
+
+    @Override
+    void onTransacted(List<Lease> acked) {
+        onLoop(() -> acked.stream().filter(leases::isUnsettled).forEach(leases::removeTransacted));
+    }
+
+    @Override
+    void onRolledBack(List<Lease> unsettled) {
+        redeliver(unsettled);
+    }
+
+    @Override
+    void onLeased(List<Lease> arrived, ReceiveResponse response) {
+        boolean isNews = false;
+        if (isRewinding) {
+            leases.dropAllUnstarted();
+        } else {
+            for (int i = 0; i < arrived.size(); i++) {
+                isNews |= buffer.add(arrived.get(i), response.getMessages(i).getSerializedSize());
+            }
+        }
+        buffer.useCredit(arrived.size(), response.getCreditBytes());
+        if (isNews) {
+            onAvailable.run();
+        }
+    }
+
+    @Override
+    void onDrained() {
+        isDraining = false;
+        buffer.drained(drain);
+    }
+
+    @Override
+    void onLost(Lease lease) {
+        if (!isRewinding && hasKey(lease)) {
+            rewind(() -> {});
+        }
+    }
+
+    @Override
+    void onSettled(Lease lease, DeliveryState state, MqException failure) {
+        if (lease.result != null && failure == null) {
+            lease.result.complete(null);
+        } else if (lease.result != null) {
+            lease.result.completeExceptionally(failure);
+        }
+    }
+
+    @Override
+    public void interrupted() {
+        super.interrupted();
+        isDraining = false;
+        buffer.drained(0);
+        rewind(() -> {});
+    }
+
+    @Override
+    void advance() {
+        if (stream.isOpen()) {
+            ConsumeCall call = stream.currentCall();
+            controlFlow(call);
+            leases.settler().send(call);
+        }
+        if (closing) {
+            continueClosing();
+        }
+    }
+
+    private void controlFlow(ConsumeCall call) {
+        if (isDraining) {
+            return;
+        }
+        if (isRewinding && buffer.hasCredit()) {
+            startDrain(call, 0);
+            return;
+        }
+        isRewinding = isRewinding && leases.isReturning();
+        if (isRewinding || closing) {
+            return;
+        }
+        // Read the request first, so that the credit includes the demand of the poll that made it.
+        long requested = buffer.pendingDrain();
+        Credit credit = buffer.takeCredit();
+        if (credit != null) {
+            call.send(credit);
+        }
+        if (requested > 0) {
+            startDrain(call, requested);
+        }
+    }
+
+    private void startDrain(ConsumeCall call, long request) {
+        isDraining = true;
+        drain = request;
+        call.drain();
+    }
+
+    private void continueClosing() {
+        if (!stream.isClosed() && leases.isEmpty() && !isDraining) {
+            lastCall = stream.isOpen() ? stream.currentCall() : null;
+            shutDown(Errors.closed("the receiver"));
+        }
+        boolean isWaiting = stream.isOpen() ? isDraining || leases.isSettling() : stream.isClosed() && !ended.isDone();
+        if (!isWaiting) {
+            closers.forEach(closer -> closer.complete(null));
+            closers.clear();
+        }
+    }
+
+    @Override
+    void onShutDown(MqException why) {
+        if (lastCall != null) {
+            ClientLoop.Timer timer = connection.loop().after(connection.deadline(), () -> lastCall.cancel("the server is not responding"));
+            CompletableFuture<Void> unused = ended.thenRun(timer::cancel);
+        } else if (closing) {
+            ended.complete(null);
+        } else {
+            stopPolls(why);
+            ended.completeExceptionally(why);
+        }
+    }
+
+    @Override
+    public void ended(ConsumeCall from, MqException why) {
+        if (from == lastCall) {
+            ended.complete(null);
+        }
+        super.ended(from, why);
+        advance();
+    }
+}

@@ -1,0 +1,66 @@
+package io.mq.client.internal.worker;
+
+import io.mq.client.internal.worker.Lease.Enlistment;
+import io.mq.proto.TransactionAcks;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The leases that one transaction acks. Their sessions keep renewing them until it ends. Not thread-safe. */
+public final class TransactedAcks {
+
+    private final Map<WorkerSession, List<Lease>> bySession = new LinkedHashMap<>();
+
+    /** Returns whether the lease would start a new entry in the request. */
+    public boolean needsEntry(Lease lease) {
+        return !bySession.containsKey(lease.session);
+    }
+
+    /** Returns the length of the text that the lease would add to the request. */
+    public int charsOf(Lease lease) {
+        return lease.token.length() + (needsEntry(lease) ? lease.message.topic().length() + lease.session.group().length() : 0);
+    }
+
+    /** @throws IllegalStateException if the message already belongs to a transaction */
+    public void add(Lease lease) {
+        if (lease.enlistment == Enlistment.OPEN || lease.isTransacted()) {
+            throw new IllegalStateException(lease.message + " has already been acked in a transaction");
+        }
+        lease.enlistment = Enlistment.OPEN;
+        bySession.computeIfAbsent(lease.session, session -> new ArrayList<>()).add(lease);
+    }
+
+    public List<TransactionAcks> toProto() {
+        List<TransactionAcks> entries = new ArrayList<>(bySession.size());
+        bySession.forEach((session, leases) -> {
+            // The server requires the acks of a key in the order of delivery.
+            leases.sort(Comparator.comparingLong(lease -> lease.number));
+            TransactionAcks.Builder entry = TransactionAcks.newBuilder()
+                    .setTopic(leases.get(0).message.topic())
+                    .setConsumerGroup(session.group());
+            leases.forEach(lease -> entry.addTokens(lease.token));
+            entries.add(entry.build());
+        });
+        return entries;
+    }
+
+    /** Ends the leases after a commit or prepare. The sessions are kept, because a prepare may still be rolled back. */
+    public void transacted() {
+        bySession.replaceAll((session, leases) -> {
+            leases.forEach(lease -> lease.enlistment = Enlistment.TRANSACTED);
+            session.onTransacted(leases);
+            return new ArrayList<>();
+        });
+    }
+
+    /** Has the messages redelivered. This is safe if the outcome is unknown, because a nack cannot undo an ack. */
+    public void rolledBack() {
+        bySession.forEach((session, leases) -> {
+            leases.forEach(lease -> lease.enlistment = Enlistment.ROLLED_BACK);
+            session.onRolledBack(leases);
+        });
+        bySession.clear();
+    }
+}
