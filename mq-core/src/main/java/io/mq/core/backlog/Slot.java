@@ -54,6 +54,9 @@ final class Slot {
     /** The next slot with the same key, or null if there is none. */
     Slot nextOfKey;
 
+    /** A node-local digest of the headers that consumers select by, or 0 if unknown. Neither stored nor replicated. */
+    int traits;
+
     Slot(long offset, long key, long appendedAt, int bytes) {
         this.offset = offset;
         this.key = key;

@@ -1,5 +1,7 @@
 package io.mq.core.command;
 
+import io.mq.core.state.TransactionCommandMix;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -271,11 +273,14 @@ class CommandCodecTest {
     }
 
     private static List<Command<?>> queueCommands(Random random) {
-        return QueueCommandMix.of(random, new QueueId("g", PARTITION), TIME.toEpochMilli());
+        QueueId queue = new QueueId("g", PARTITION);
+        List<Command<?>> all = new ArrayList<>(QueueCommandMix.of(random, queue, TIME.toEpochMilli()));
+        all.addAll(TransactionCommandMix.of(random, queue, TIME.toEpochMilli(), 5, RecordBatch.of(List.of(Records.any(random)))));
+        return all;
     }
 
     @Test
-    void queueCommandsRoundTrip() {
+    void queueAndTransactionCommandsRoundTrip() {
         Seeds.forEach(
                 20,
                 random -> queueCommands(random)

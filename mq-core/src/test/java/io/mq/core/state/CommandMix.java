@@ -99,6 +99,9 @@ final class CommandMix {
     /** The next sequence number of each producer, assuming that no batch was rejected. */
     private final Map<ProducerSequences.Key, Integer> nextSequences = new HashMap<>();
 
+    /** Mostly rises, so that some transactions are duplicates or superseded. */
+    private long transactionSequence;
+
     private CommandMix(long seed) {
         random = new Random(seed);
     }
@@ -115,7 +118,18 @@ final class CommandMix {
         return commands;
     }
 
+    private Command<?> anyTransactionCommand() {
+        QueueId queue = new QueueId("g0", new PartitionId(1, 0));
+        transactionSequence += random.nextInt(4) - 1;
+        List<Command<?>> each = TransactionCommandMix.of(
+                random, queue, anyTime().toEpochMilli(), transactionSequence, append(queue.partition(), anyBatch()).batch());
+        return each.get(random.nextInt(each.size()));
+    }
+
     private Command<?> next() {
+        if (random.nextInt(5) == 0) {
+            return anyTransactionCommand();
+        }
         if (random.nextInt(3) == 0) {
             List<Command<?>> each = QueueCommandMix.of(
                     random, new QueueId("g0", new PartitionId(1, 0)), anyTime().toEpochMilli());

@@ -59,6 +59,8 @@ class DeterminismTest {
         assertThat(found.offsets()).isEqualTo(expected.offsets());
         assertThat(found.logs()).isEqualTo(expected.logs());
         assertThat(found.queues()).isEqualTo(expected.queues());
+        assertThat(found.transactions()).isEqualTo(expected.transactions());
+        assertThat(found.transactors()).isEqualTo(expected.transactors());
         assertThat(found.producers()).isEqualTo(expected.producers());
         assertThat(found.sequences()).isEqualTo(expected.sequences());
         assertThat(found.access()).isEqualTo(expected.access());

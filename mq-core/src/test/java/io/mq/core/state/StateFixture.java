@@ -134,6 +134,8 @@ public final class StateFixture {
             List<List<?>> access,
             Set<GroupRecord> groups,
             Map<Object, Object> queues,
+            Set<TransactionRow> transactions,
+            List<Optional<TransactorState>> transactors,
             Set<TopicKey> keys,
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
@@ -181,6 +183,8 @@ public final class StateFixture {
                         state.access().policy().rules()),
                 state.groups().all().collect(Collectors.toSet()),
                 queues(),
+                Set.copyOf(state.transactions().all()),
+                LongStream.range(0, 3).mapToObj(state.transactors()::find).toList(),
                 Set.copyOf(state.keys().all()),
                 state.keys().masterKeyId(),
                 segments);

@@ -1,5 +1,14 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.AbortCommand;
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.EncryptPreparedCommand;
+import io.mq.core.command.ExpireTransactorsCommand;
+import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -57,6 +66,10 @@ import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.encryption.ConfiguredKey;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterKey;
@@ -307,6 +320,26 @@ final class LargestCommands {
                         Optional.of(LongStream.range(0, MANY).boxed().toList()),
                         Integer.MAX_VALUE,
                         MESSAGES));
+        addTransactions(new AckPart(queue, RETRIES, List.of(new Ack(0, lease.id()))));
+    }
+
+    private TransactionHeader header(String id, long transactor) {
+        return new TransactionHeader(id, transactor, Long.MAX_VALUE, pick("0af:", 300), subject(), Optional.empty(), List.of(1, 2));
+    }
+
+    private void addTransactions(AckPart acks) {
+        TransactionParts largest = TransactionParts.NONE.withBatches(List.of(new BatchPart(PARTITION, ShardDataFixture.batch(LARGEST_PAYLOAD))));
+        OffsetPart offset = new OffsetPart(name(), PARTITION, 1, text(METADATA_CHARS_MAX), OptionalLong.of(Long.MAX_VALUE));
+        TransactionParts mixed = new TransactionParts(List.of(new BatchPart(PARTITION, batch(1))), List.of(acks), List.of(offset));
+        add(
+                new PrepareCommand(header("i".repeat(TransactionHeader.ID_CHARS_MAX), Long.MIN_VALUE), MILLIS, largest),
+                new PrepareCommand(header("mixed", 1), MILLIS, mixed),
+                new TransactCommand(header("committed", 2), MILLIS, TransactionParts.NONE),
+                new PrepareCommand(header("forced", 3), MILLIS, TransactionParts.NONE),
+                new DecideCommand("forced", false, true, MILLIS),
+                new ForgetTransactionCommand("forced", ForgetTransactionCommand.Scope.PARTICIPANTS),
+                new AbortCommand(Long.MAX_VALUE, Long.MAX_VALUE, MILLIS),
+                new ExpireTransactorsCommand(LongStream.range(0, MANY).boxed().toList(), MILLIS));
     }
 
     private void addSchedule() {
@@ -360,6 +393,7 @@ final class LargestCommands {
         add(
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
+                new EncryptPreparedCommand("mixed", 1, 0, List.of(EncryptedBatch.encrypt(batch(1), 1, 0, key.id(), none))),
                 // Enabling encryption has completed the partition's first segment.
                 new AddTieredSegmentCommand(new TieredSegment(
                         PARTITION,

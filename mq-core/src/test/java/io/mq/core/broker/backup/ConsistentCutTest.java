@@ -1,5 +1,22 @@
 package io.mq.core.broker.backup;
 
+import io.mq.core.checkpoint.PinnedCheckpoint;
+import io.mq.core.command.Command;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.Logs;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.Transactions;
+import io.mq.core.storage.LogState;
+import java.time.Instant;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.shard.RaftJournalSource;
@@ -116,5 +133,37 @@ class ConsistentCutTest {
     void cutOfAFormerLeaderIsDiscarded() throws IOException {
         CompletableFuture.allOf(submitCut(0, 2), submitCut(1, 2)).join();
         assertThat(cut.take(1, LONG)).isEmpty();
+    }
+
+    @Test
+    void cutHasACrossShardTransactionInBothShardsOrInNeither() throws IOException {
+        PartitionId log = new PartitionId(1, 0);
+        shards.forEach(shard -> submit(shard.number(), new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH)));
+        CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {
+            for (int i = 1; i <= 100; i++) {
+                TransactionHeader header = header(i, 1);
+                submit(1, new PrepareCommand(header.forParticipants(0), 0, publishing("m", log)));
+                submit(0, new TransactCommand(header, 0, publishing("m", log)));
+                submit(1, new DecideCommand(header.id(), true, false, 0));
+                submit(0, new ForgetTransactionCommand(header.id(), ForgetTransactionCommand.Scope.PARTICIPANTS));
+            }
+        });
+
+        for (long epoch = 1; !committing.isDone(); epoch++) {
+            List<PinnedCheckpoint> taken = cut.take(epoch, LONG).orElseThrow();
+            taken.forEach(checkpoint -> checkpoint.files().close());
+            StateImage coordinator = taken.get(0).state();
+            StateImage participant = taken.get(1).state();
+            long toCommit = participant.rows(Transactions.ROWS).keySet().stream()
+                    .filter(coordinator.rows(Transactions.ROWS)::containsKey)
+                    .count();
+            assertThat(participant.rows(Logs.LOGS).getOrDefault(log, LogState.NEW).end() + toCommit)
+                    .isEqualTo(coordinator.rows(Logs.LOGS).getOrDefault(log, LogState.NEW).end());
+        }
+        committing.join();
+    }
+
+    private void submit(int shard, Command<?> command) {
+        shards.get(shard).journal().submit(command).join();
     }
 }

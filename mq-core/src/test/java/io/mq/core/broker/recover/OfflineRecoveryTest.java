@@ -1,5 +1,10 @@
 package io.mq.core.broker.recover;
 
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionOperations;
+import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.state.Transactions;
+import java.util.function.Supplier;
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -271,6 +276,14 @@ class OfflineRecoveryTest {
                         () -> assertThat(read("orders", 0)).containsExactly("first", "same", "same", "same", "later"));
     }
 
+    private void makeUnreadable(StateTable<?, ?> table) {
+        StateImage image = checkpoint.orElseThrow().image();
+        Map<StateTable<?, ?>, Map<?, ?>> rest = new HashMap<>(image.tables());
+        rest.remove(table);
+        checkpoint = Optional.of(
+                new Readers.Checkpoint(new StateImage(image.applied(), image.nextTopicId(), rest), Set.of(table)));
+    }
+
     static List<StateTable<?, ?>> tables() {
         return StateTables.ALL;
     }
@@ -279,11 +292,7 @@ class OfflineRecoveryTest {
     @MethodSource("tables")
     void unreadableTableLosesNoOtherTable(StateTable<?, ?> table) throws IOException {
         fillAndCrash(Survival.NOTHING);
-        StateImage image = checkpoint.orElseThrow().image();
-        Map<StateTable<?, ?>, Map<?, ?>> rest = new HashMap<>(image.tables());
-        rest.remove(table);
-        checkpoint = Optional.of(
-                new Readers.Checkpoint(new StateImage(image.applied(), image.nextTopicId(), rest), Set.of(table)));
+        makeUnreadable(table);
 
         recover();
 
@@ -563,5 +572,65 @@ class OfflineRecoveryTest {
                             .isTrue());
             node.close();
         }
+    }
+
+    private static TransactionRequest transaction(long sequence, String payload, TransactionRequest.Acks... acks) {
+        TransactionRequest.Publish publish = new TransactionRequest.Publish(
+                "orders", OptionalInt.of(0), List.of(record(payload)), Optional.empty(), Due.NOW);
+        return new TransactionRequest(Optional.of(new RequestId(1, sequence)), List.of(publish), List.of(acks), List.of());
+    }
+
+    private void decide(String xid, boolean isCommit) {
+        node.broker().transactions().prepared().decide(xid, isCommit, false, owner -> {}).join();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "EVERYTHING"})
+    void transactionsAfterAGapInTheJournalTakeEffectOnce(Survival survival) throws IOException {
+        start();
+        node.broker().transactions().prepare("", "early", transaction(1, "m0-text")).join();
+        restart();
+        node.broker().groups().commit("the-gap", "orders", 0, 0, "").join();
+        node.passTime(Duration.ofSeconds(1));
+        TransactionOperations transactions = node.broker().transactions();
+        decide("early", true);
+        transactions.transact("", transaction(2, "m1-text")).join();
+        transactions.transact("", transaction(2, "m1-text")).join();
+        transactions.prepare("", "undone", transaction(3, "never")).join();
+        transactions.prepare("", "late", transaction(4, "m2-text")).join();
+        transactions.prepare("", "open", transaction(5, "m4-text")).join();
+        decide("undone", false);
+        decide("late", true);
+        publish("m3-text");
+        crash(survival);
+        damage(ROOT.resolve("journal"), "the-gap");
+
+        assertThat(recover()).contains("atomicity", "mq transaction list");
+
+        decide("open", true);
+        assertAllMessages();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void heldMessageIsFreedOnlyIfItsTransactionIsLost(boolean isLost) throws IOException {
+        Supplier<List<LeasedMessage>> receive = () -> node.broker()
+                .queues()
+                .receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 1, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join();
+        start();
+        publish("held");
+        TransactionRequest.Acks ack = new TransactionRequest.Acks("orders", "workers", List.of(receive.get().get(0).token()));
+        node.broker().transactions().prepare("", "x", transaction(1, "m", ack)).join();
+        restart();
+        crash(Survival.NOTHING);
+        if (isLost) {
+            makeUnreadable(Transactions.ROWS);
+        }
+
+        recover();
+
+        assertThat(receive.get()).hasSize(isLost ? 1 : 0);
     }
 }

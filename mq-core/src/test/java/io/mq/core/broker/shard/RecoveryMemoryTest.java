@@ -1,5 +1,9 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.message.PartitionId;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -157,5 +161,22 @@ class RecoveryMemoryTest {
         try (ShardData shard = open(SMALL_HEAP)) {
             assertThat(shard.recovery().commands()).isGreaterThanOrEqualTo(3L * GROUPS);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void preparedTransactionsCountAgainstTheHeap(boolean isCheckpointed) throws IOException {
+        try (ShardData shard = open(Long.MAX_VALUE)) {
+            submit(shard, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH));
+            for (int i = 1; i <= 4; i++) {
+                submit(shard, new PrepareCommand(header(i), 0, publishing("x".repeat(500_000), new PartitionId(1, 0))));
+            }
+            if (isCheckpointed) {
+                shard.checkpoint();
+            }
+        }
+
+        assertThat(catchThrowableOfType(StartupException.class, () -> open(SMALL_HEAP)).failure())
+                .isEqualTo(StartupFailure.HEAP_TOO_SMALL);
     }
 }

@@ -1,5 +1,14 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.state.TransactionRow;
+import java.util.stream.Collectors;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
@@ -68,6 +77,7 @@ final class Workload {
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
 
     private int records;
+    private int transactions;
 
     /** The append that the producer retries until it gets a response, or null if there is none. */
     private Supplier<AppendCommand> unanswered;
@@ -87,6 +97,13 @@ final class Workload {
         private final Map<PartitionId, Integer> nextSequences = new HashMap<>();
         private int epoch;
 
+        /** The partitions to which each prepared transaction appends its id. */
+        private final TreeMap<String, List<PartitionId>> prepared = new TreeMap<>();
+
+        void commit(String id, List<PartitionId> partitions) {
+            partitions.forEach(partition -> payloads.computeIfAbsent(partition, p -> new ArrayList<>()).add(id));
+        }
+
         Model copy() {
             Model copy = new Model();
             copy.topics.putAll(topics);
@@ -95,12 +112,14 @@ final class Workload {
             committed.forEach((group, offsets) -> copy.committed.put(group, new HashMap<>(offsets)));
             copy.nextSequences.putAll(nextSequences);
             copy.epoch = epoch;
+            copy.prepared.putAll(prepared);
             return copy;
         }
 
         boolean matches(ShardDataFixture found) {
             return topics.keySet().equals(names(found))
                     && topics.values().stream().allMatch(topic -> matches(found, topic))
+                    && prepared.keySet().equals(found.data().state().transactions().all().stream().map(TransactionRow::id).collect(Collectors.toSet()))
                     && committed.equals(committedIn(found))
                     && epoch
                             == found.data()
@@ -232,6 +251,8 @@ final class Workload {
             submit(next, new OpenProducerCommand(PRODUCER, anyTopic(next).id(), ShardDataFixture.NOW));
         } else if (dice < 60) {
             seek(next);
+        } else if (dice < 130 && fixture.data().state().featureLevel() >= FeatureLevels.RELEASE_0_4) {
+            transact(next);
         } else if (dice < 200) {
             commit(next);
         } else {
@@ -318,6 +339,26 @@ final class Workload {
             next.committed.computeIfAbsent(group, g -> new HashMap<>()).put(partition, offset);
         }
         submit(next, new SeekCommand(group, ShardDataFixture.NOW, targets));
+    }
+
+    private void transact(Model next) {
+        long now = ShardDataFixture.NOW.toEpochMilli();
+        if (!next.prepared.isEmpty() && random.nextInt(3) == 0) {
+            Map.Entry<String, List<PartitionId>> decided = next.prepared.pollFirstEntry();
+            boolean isCommit = random.nextBoolean();
+            next.commit(decided.getKey(), isCommit ? decided.getValue() : List.of());
+            submit(next, new DecideCommand(decided.getKey(), isCommit, false, now));
+            return;
+        }
+        TransactionHeader header = header(++transactions);
+        PartitionId[] partitions = {anyPartition(next), anyPartition(next)};
+        if (random.nextBoolean()) {
+            next.prepared.put(header.id(), List.of(partitions));
+            submit(next, new PrepareCommand(header, now, publishing(header.id(), partitions)));
+        } else {
+            next.commit(header.id(), List.of(partitions));
+            submit(next, new TransactCommand(header, now, publishing(header.id(), partitions)));
+        }
     }
 
     private void append(Model next) {

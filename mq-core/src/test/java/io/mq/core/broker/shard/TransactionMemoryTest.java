@@ -1,0 +1,96 @@
+package io.mq.core.broker.shard;
+
+import io.mq.core.command.AbortCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DecideCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.journal.Journal;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.ShardState;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+
+class TransactionMemoryTest {
+
+    private static final PartitionId PARTITION = new PartitionId(1, 0);
+
+    private final ShardDataFixture fixture = ShardDataFixture.ofShard(0);
+    private final ShardState state = fixture.data().state();
+    private final MemoryAccount account = new MemoryAccount(Share.TRANSACTIONS, 10_000);
+    private final MemoryAccount metadata = new MemoryAccount(Share.METADATA, 1 << 20);
+    private final TransactionMemory memory = new TransactionMemory(List.of(state), account);
+    private final Journal journal = new BudgetedJournal(
+            fixture.data().journal(), state, new MemoryAccount(Share.JOURNAL, 1 << 20), new MetadataMemory(List.of(state), metadata), memory);
+
+    @BeforeEach
+    void createTopic() {
+        journal.submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
+        journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH)).join();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        fixture.close();
+    }
+
+    private static PrepareCommand prepare(TransactionHeader header, int bytes) {
+        return new PrepareCommand(header, 0, publishing("x".repeat(bytes), PARTITION));
+    }
+
+    /** Also waits for the journal thread to release the command's reservation. */
+    private <R> R submit(Command<R> command) {
+        R result = journal.submit(command).join();
+        journal.view(position -> position).join();
+        return result;
+    }
+
+    @Test
+    void fullShareRefusesOnlyNewPreparesUntilADecision() {
+        submit(prepare(header(1), 100));
+        submit(prepare(header(2), 20_000));
+
+        assertThatThrownBy(() -> submit(prepare(header(3), 1))).hasMessageContaining("'transactions'");
+        TransactionHeader retry = new TransactionHeader("retry", 1, 2, "x2", "", Optional.empty(), List.of());
+        assertThat(submit(prepare(retry, 20_000)).isDuplicate()).isTrue();
+
+        submit(new DecideCommand("t2", true, false, 0));
+        submit(prepare(header(3), 1));
+        assertThat(account.used()).isEqualTo(state.transactions().heapBytes());
+    }
+
+    @Test
+    void preparesInFlightCountAgainstOtherTransactionsButNotTheirOwn() {
+        memory.admit(state, prepare(header(1).forParticipants(0), 20_000));
+        memory.admit(state, prepare(header(1), 20_000));
+
+        assertThatThrownBy(() -> memory.admit(state, prepare(header(2), 1))).hasMessageContaining("'transactions'");
+    }
+
+    @Test
+    void fullMetadataRefusesNewTransactorsButLetsAParticipantFence() {
+        submit(prepare(header(1).forParticipants(0), 1));
+        metadata.charge(metadata.limit());
+
+        assertThatThrownBy(() -> submit(prepare(header(2), 1))).hasMessageContaining("'metadata'");
+        assertThatThrownBy(() -> submit(new AbortCommand(2, 1, 0))).hasMessageContaining("'metadata'");
+        assertThat(submit(new AbortCommand(1, 1, 0))).isEqualTo(TransactionStatus.ROLLED_BACK);
+        assertThat(account.used()).isEqualTo(state.transactions().heapBytes());
+    }
+}

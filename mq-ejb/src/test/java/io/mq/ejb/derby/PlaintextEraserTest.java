@@ -1,0 +1,76 @@
+package io.mq.ejb.derby;
+
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.LogPosition;
+import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionStatus;
+import io.mq.core.message.PartitionId;
+import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.StateDelta;
+import io.mq.core.state.StateTable;
+import io.mq.core.state.TableDelta;
+import io.mq.core.state.TransactionRow;
+import io.mq.core.state.Transactions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+
+@Tag("slow")
+class PlaintextEraserTest {
+
+    private static final String SECRET = "XyZZy-marker";
+
+    @TempDir
+    private Path directory;
+
+    private static TransactionRow prepared(int sequence, TransactionParts parts) {
+        return new TransactionRow(header(sequence), TransactionStatus.PREPARED, 0, false, parts);
+    }
+
+    private static <K, V> StateDelta change(StateTable<K, V> table, Set<K> removed, Map<K, V> put) {
+        return new StateDelta.Builder().add(table, new TableDelta<>(removed, put)).at(LogPosition.of(1));
+    }
+
+    private List<Path> filesWithSecret() throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path file : DerbyDatabase.tree(directory, Comparator.naturalOrder())) {
+            if (Files.isRegularFile(file) && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
+                found.add(file);
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void noPlaintextRemainsOnceEncryptionIsEnabledAndTheLastPlainRowIsGone() throws IOException {
+        PartitionId log = new PartitionId(1, 0);
+        TransactionRow kept = prepared(2, TransactionParts.NONE);
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            store.save(change(Transactions.ROWS, Set.of(), Map.of("t1", prepared(1, publishing(SECRET, log)), "t2", prepared(2, publishing(SECRET.repeat(9000), log)))));
+            store.save(change(Transactions.ROWS, Set.of("t1"), Map.of()));
+        }
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+            assertThat(filesWithSecret()).isNotEmpty();
+
+            store.save(change(Transactions.ROWS, Set.of(), Map.of("t2", kept)));
+
+            assertThat(filesWithSecret()).isEmpty();
+        }
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            assertThat(store.load().rows(Transactions.ROWS)).isEqualTo(Map.of("t2", kept));
+        }
+    }
+}
