@@ -33,6 +33,9 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** The name of the header that holds a message's time to live, in milliseconds. */
     public static final String TTL_HEADER = "mq.ttl";
 
+    /** The header that holds the time at which a message expires, in milliseconds since the Unix epoch. */
+    public static final String EXPIRES_HEADER = "mq.expires";
+
     /** A message header: a name and a text value. */
     public record Header(String name, String value) {}
 
@@ -75,7 +78,8 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
 
     boolean hasTtl() {
         for (int i = 0; i < headers.size(); i++) {
-            if (headers.get(i).name().equals(TTL_HEADER)) {
+            String name = headers.get(i).name();
+            if (name.equals(TTL_HEADER) || name.equals(EXPIRES_HEADER)) {
                 return true;
             }
         }

@@ -1,5 +1,8 @@
 package io.mq.core.backlog;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
@@ -7,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Selects the messages to lease to one member. It takes ready messages, oldest first, until a limit on their number or
- * size is reached.
+ * Selects the messages to lease to one member. It takes the messages that the demand names, or else the oldest
+ * ready ones, until a limit on their number or size is reached.
  */
 final class LeaseSelection {
     private final LeaseDemand demand;
@@ -17,7 +20,7 @@ final class LeaseSelection {
     private int countMax;
     private long bytes;
 
-    private LeaseSelection(LeaseDemand demand, RetryPolicy retries, int allowance) {
+    LeaseSelection(LeaseDemand demand, RetryPolicy retries, int allowance) {
         this.demand = demand;
         this.retries = retries;
         this.countMax = Math.min(demand.messagesMax(), allowance);
@@ -25,6 +28,10 @@ final class LeaseSelection {
 
     static List<Slot> from(Slots slots, LeaseDemand demand, RetryPolicy retries, int allowance) {
         LeaseSelection pick = new LeaseSelection(demand, retries, allowance);
+        if (!demand.choices().isEmpty()) {
+            pick.addChoices(slots);
+            return pick.picked;
+        }
         Slot ready = slots.first(Status.READY);
         while (ready != null && pick.tryAdd(ready)) {
             ready = slots.next(Status.READY, ready.offset + 1);
@@ -33,6 +40,29 @@ final class LeaseSelection {
             pick.addSuccessors();
         }
         return pick.picked;
+    }
+
+    private void addChoices(Slots slots) {
+        Set<Slot> added = new HashSet<>();
+        for (Choice choice : demand.choices()) {
+            Slot slot = slots.find(choice.offset());
+            boolean isAvailable = slot != null
+                    && (slot.status == Status.READY || follows(slot, slots.find(choice.predecessor()), added));
+            if (isAvailable && added.add(slot) && !tryAdd(slot)) {
+                return;
+            }
+        }
+    }
+
+    private boolean follows(Slot slot, Slot predecessor, Set<Slot> added) {
+        return slot.status == Status.BLOCKED
+                && predecessor != null
+                && predecessor.nextOfKey == slot
+                && (added.contains(predecessor) || isHeldBy(predecessor, demand.lease().memberId()));
+    }
+
+    static boolean isHeldBy(Slot slot, long memberId) {
+        return slot.status == Status.LEASED && slot.hold.lease().memberId() == memberId;
     }
 
     /**
@@ -49,7 +79,7 @@ final class LeaseSelection {
         picked.sort(Comparator.comparingLong(slot -> slot.offset));
     }
 
-    private boolean tryAdd(Slot slot) {
+    boolean tryAdd(Slot slot) {
         boolean isFirst = picked.isEmpty() && demand.isNewBatch();
         boolean isAlone = slot.isAtLastRetry(retries);
         int countMaxWithSlot = Math.min(countMax, slot.heldMax(retries) - demand.held());

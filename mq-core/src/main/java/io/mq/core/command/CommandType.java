@@ -54,6 +54,9 @@ public enum CommandType {
     DELETE_GROUP_RECORD(44, FeatureLevels.SCALE_OUT, DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read),
     CONFIGURE_GROUP(50, FeatureLevels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
     LEASE(51, FeatureLevels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
+    /** Stores a filter in the strict dialect, which mq 0.3.0 cannot parse. */
+    CONFIGURE_STRICT_GROUP(100, FeatureLevels.RELEASE_0_4, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
+    LEASE_CHOSEN(101, FeatureLevels.RELEASE_0_4, LeaseCommand.class, packed(LeaseCommand::unpackWithChoices)),
     SETTLE(52, FeatureLevels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
     COPY_MESSAGES(53, FeatureLevels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
     REDRIVE(54, FeatureLevels.QUEUES, RedriveCommand.class, packed(RedriveCommand::unpack)),

@@ -16,7 +16,7 @@ public record ConfigureGroupCommand(String group, Optional<GroupSettings> expect
 
     @Override
     public CommandType type() {
-        return CommandType.CONFIGURE_GROUP;
+        return settings.filter().startsWith("jms:") ? CommandType.CONFIGURE_STRICT_GROUP : CommandType.CONFIGURE_GROUP;
     }
 
     @Override

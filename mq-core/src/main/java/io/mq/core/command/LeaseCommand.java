@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import java.util.ArrayList;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
@@ -32,7 +33,7 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * The metadata of a message that enters the queue.
      *
      * @param key a digest of the message's key, or 0 if it has no key
-     * @param ttlMillis the message's time to live, or 0 if it has no TTL
+     * @param ttlMillis the message's time to live, 0 if it has no TTL, or negative if it arrived expired
      */
     public record Arrival(long offset, long key, int bytes, long appendedAt, long ttlMillis) {}
 
@@ -59,9 +60,29 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      * @param isNewBatch whether these messages start a new delivery batch; if so, the first message may exceed
      *     {@code bytesMax}
      * @param takesKeyRuns whether the member may lease several messages with the same key at once
+     * @param choices the messages to lease, in order, as far as they are still available; empty for the oldest ready
+     *     messages
      */
     public record LeaseDemand(
-            Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {}
+            Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns, List<Choice> choices) {
+        public LeaseDemand(Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {
+            this(lease, messagesMax, bytesMax, held, isNewBatch, takesKeyRuns, List.of());
+        }
+
+        public LeaseDemand of(List<Choice> chosen) {
+            return new LeaseDemand(lease, messagesMax, bytesMax, held, isNewBatch, takesKeyRuns, chosen);
+        }
+    }
+
+    /**
+     * A message that the dispatcher has chosen for a member.
+     *
+     * @param predecessor the offset of the previous message with the same key, or {@link #NO_PREDECESSOR}. A blocked
+     *     message is leased only if the member holds its predecessor.
+     */
+    public record Choice(long offset, long predecessor) {
+        public static final long NO_PREDECESSOR = -1;
+    }
 
     /**
      * A message that has been leased to a member.
@@ -77,6 +98,11 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
 
     @Override
     public CommandType type() {
+        for (LeaseDemand demand : demands) {
+            if (!demand.choices.isEmpty()) {
+                return CommandType.LEASE_CHOSEN;
+            }
+        }
         return CommandType.LEASE;
     }
 
@@ -99,6 +125,18 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
                     .add(demand.isNewBatch)
                     .add(demand.takesKeyRuns);
         });
+        if (type() == CommandType.LEASE_CHOSEN) {
+            demands.forEach(demand -> out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
+        }
+    }
+
+    static LeaseCommand unpackWithChoices(Unpacker in) {
+        LeaseCommand plain = unpack(in);
+        List<LeaseDemand> demands = new ArrayList<>();
+        for (LeaseDemand demand : plain.demands) {
+            demands.add(demand.of(in.nextList(() -> new Choice(in.nextLong(), in.nextLong()))));
+        }
+        return new LeaseCommand(plain.queue, plain.now, plain.retries, plain.admission, demands);
     }
 
     static LeaseCommand unpack(Unpacker in) {

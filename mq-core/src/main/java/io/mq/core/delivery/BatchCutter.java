@@ -156,9 +156,10 @@ public final class BatchCutter {
 
     private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
         ByteBuffer record = records.get(number);
+        long offset = batch.baseOffset() + number;
         return RecordCodec.isRecord(record)
                 && deliveryFilter.admits(
-                        batch, RecordCodec.withBoundedHeaders(record), attempts.of(batch.baseOffset() + number));
+                        batch, RecordCodec.withBoundedHeaders(record), partition, offset, attempts.of(offset));
     }
 
     private boolean tryKeep(RecordBatch batch) {

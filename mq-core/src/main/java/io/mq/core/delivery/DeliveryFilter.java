@@ -1,5 +1,7 @@
 package io.mq.core.delivery;
 
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.MessageId;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -80,7 +82,7 @@ public final class DeliveryFilter {
      *
      * @throws InvalidBatchException if the record had to be decoded and is malformed
      */
-    public boolean admits(RecordBatch batch, ByteBuffer encoded, int attempt) {
+    public boolean admits(RecordBatch batch, ByteBuffer encoded, PartitionId partition, long offset, int attempt) {
         if (hasExpired(batch)) {
             return false;
         }
@@ -89,7 +91,7 @@ public final class DeliveryFilter {
         }
         Record record = RecordCodec.decodeCompactly(encoded);
         long time = batch.appendTimeMillis();
-        return Expiry.of(topic, record, time) > nowMillis && filter.matches(record, time, attempt);
+        return Expiry.of(topic, record, time) > nowMillis && filter.matches(record, time, attempt, () -> MessageId.of(partition, offset));
     }
 
     /**

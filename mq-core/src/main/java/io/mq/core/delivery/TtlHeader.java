@@ -1,10 +1,11 @@
 package io.mq.core.delivery;
 
+import io.mq.batch.Record;
 import io.mq.core.message.Expiry;
 import java.nio.ByteBuffer;
 
 /**
- * A fast check for whether an encoded record may have a TTL header, so that most records need not be decoded. The check
+ * A fast check for whether an encoded record may have a TTL or expiry header, so that most records need not be decoded. The check
  * understands only the encoding that {@link io.mq.batch.RecordCodec} writes. To be safe, it returns true for a record
  * that is encoded differently.
  */
@@ -51,6 +52,7 @@ final class TtlHeader {
         byte nameLength = record.get(at + 1);
         return record.get(at) != NAME
                 || nameLength < 0
-                || (nameLength == Expiry.HEADER.length() && record.get(at + 4) == Expiry.HEADER.charAt(2));
+                || (nameLength == Expiry.HEADER.length() && record.get(at + 4) == Expiry.HEADER.charAt(2))
+                || (nameLength == Record.EXPIRES_HEADER.length() && record.get(at + 4) == Record.EXPIRES_HEADER.charAt(2));
     }
 }

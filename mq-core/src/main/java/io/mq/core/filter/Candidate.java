@@ -1,10 +1,11 @@
 package io.mq.core.filter;
 
+import java.util.function.Supplier;
 import io.mq.batch.Record;
 import java.nio.charset.StandardCharsets;
 
 /** The message that a filter is evaluated against. */
-record Candidate(Record record, long appendTimeMillis, long attempt) {
+record Candidate(Record record, long appendTimeMillis, long attempt, Supplier<String> id) {
 
     /** Returns the value of the last header with this name, or null if there is none. */
     String header(String name) {

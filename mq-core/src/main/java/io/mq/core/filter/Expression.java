@@ -4,6 +4,6 @@ package io.mq.core.filter;
 @FunctionalInterface
 interface Expression {
 
-    /** Evaluates the expression to a String, Long, Double or Boolean. Returns null for a missing or unknown value. */
+    /** Evaluates the expression to a String, Text, Number or Boolean. Returns null for a missing or unknown value. */
     Object of(Candidate message);
 }

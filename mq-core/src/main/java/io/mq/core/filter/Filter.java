@@ -1,26 +1,39 @@
 package io.mq.core.filter;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.mq.batch.Record;
 
 /**
  * A message selector (Jakarta Messaging 3.1, section 3.8.1) over a message's headers, key, timestamp and delivery
- * attempt. Immutable.
+ * attempt. By default, headers are converted to the type that an operator needs. A text that begins with {@code jms:}
+ * is in the strict dialect, which has the syntax and the typed properties of the specification. Immutable.
  */
 public final class Filter {
 
-    public static final Filter ALL = new Filter("", message -> true);
+    public static final Filter ALL = new Filter("", message -> true, false, 0);
 
     /**
      * The maximum filter length. It allows a list of a hundred UUIDs, and also bounds the evaluation cost per message.
      */
     static final int LENGTH_MAX = 4096;
 
+    private static final String STRICT_PREFIX = "jms:";
+    private static final Pattern BY_CORRELATION_ID =
+            Pattern.compile("(?:jms:)?[\\s(]*+JMSCorrelationID\\s*+=\\s*+'([^']*+)'[\\s)]*+");
+
     private final String text;
     private final Expression condition;
+    private final boolean usesAttempt;
+    private final int heapBytes;
 
-    private Filter(String text, Expression condition) {
+    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes) {
         this.text = text;
         this.condition = condition;
+        this.usesAttempt = usesAttempt;
+        this.heapBytes = heapBytes;
     }
 
     /**
@@ -29,14 +42,40 @@ public final class Filter {
      * @throws io.mq.core.error.BrokerException {@code INVALID_FIELD}, with the 1-based {@code position} of the error
      */
     public static Filter parse(String text) {
+        return parse("filter", text);
+    }
+
+    /** Like {@link #parse(String)}, with the name of the request field for error messages. */
+    public static Filter parse(String field, String text) {
+        boolean isStrict = text.startsWith(STRICT_PREFIX);
+        String body = isStrict ? text.substring(STRICT_PREFIX.length()) : text;
         if (text.isBlank()) {
             return ALL;
         }
         if (text.length() > LENGTH_MAX) {
             throw Tokens.refusal(
-                    text, LENGTH_MAX, "a filter may have at most " + LENGTH_MAX + " characters; shorten it");
+                    field, text, LENGTH_MAX, "a filter may have at most " + LENGTH_MAX + " characters; shorten it");
         }
-        return new Filter(text, new Parser(text).parse());
+        if (body.isBlank()) {
+            return ALL;
+        }
+        Parser parser = new Parser(field, body, isStrict);
+        Expression condition = parser.parse();
+        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length());
+    }
+
+    /** Returns whether the result for a message can change from one delivery attempt to the next. */
+    public boolean usesAttempt() {
+        return usesAttempt;
+    }
+
+    public int heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns the id if the whole filter is {@code JMSCorrelationID = 'id'}. */
+    public Optional<String> correlationId() {
+        return Optional.of(BY_CORRELATION_ID.matcher(text)).filter(Matcher::matches).map(found -> found.group(1));
     }
 
     /** Returns the source text, which is empty for {@link #ALL}. */
@@ -53,9 +92,10 @@ public final class Filter {
      * throws.
      *
      * @param attempt the delivery attempt, starting at 1
+     * @param id supplies mq's id of the message
      */
-    public boolean matches(Record record, long appendTimeMillis, int attempt) {
-        return Boolean.TRUE.equals(Values.truth(condition.of(new Candidate(record, appendTimeMillis, attempt))));
+    public boolean matches(Record record, long appendTimeMillis, int attempt, Supplier<String> id) {
+        return Boolean.TRUE.equals(Values.truth(condition.of(new Candidate(record, appendTimeMillis, attempt, id))));
     }
 
     @Override

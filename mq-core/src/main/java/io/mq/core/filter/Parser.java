@@ -1,12 +1,13 @@
 package io.mq.core.filter;
 
+import java.math.BigInteger;
+import io.mq.core.filter.Term.Type;
 import io.mq.core.filter.Tokens.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -37,23 +38,13 @@ final class Parser {
     private static final Map<String, IntPredicate> ORDERS = Map.of(
             "<", order -> order < 0, "<=", order -> order <= 0, ">", order -> order > 0, ">=", order -> order >= 0);
 
-    private enum Type {
-        CONDITION("a condition"),
-        NUMBER("a number"),
-        TEXT("text"),
-        /** A header or the key, whose value can be interpreted as any of the other types. */
-        ANY("a name");
-
-        private final String words;
-
-        Type(String words) {
-            this.words = words;
-        }
-    }
-
-    private record Term(Type type, int place, Expression value) {}
+    /** An upper estimate of the heap that one token, or one character of a LIKE pattern, adds to the tree. */
+    private static final int NODE_HEAP_BYTES = 112;
 
     private final Tokens tokens;
+    private final boolean isStrict;
+    private int patternChars;
+    private boolean usesAttempt;
     private int depth;
 
     /**
@@ -62,8 +53,17 @@ final class Parser {
      */
     private boolean subtracted;
 
-    Parser(String text) {
-        tokens = new Tokens(text);
+    Parser(String field, String text, boolean isStrict) {
+        this.tokens = new Tokens(field, text, isStrict);
+        this.isStrict = isStrict;
+    }
+
+    int heapBytes() {
+        return (tokens.count() + patternChars) * NODE_HEAP_BYTES;
+    }
+
+    boolean usesAttempt() {
+        return usesAttempt;
     }
 
     Expression parse() {
@@ -132,6 +132,7 @@ final class Parser {
             return order(left, tokens.take(), sum());
         }
         if (tokens.tryTake("IS")) {
+            requireNameIfStrict(left);
             boolean present = tokens.tryTake("NOT");
             tokens.expect("NULL");
             // Reject arithmetic here. Otherwise `trace-id IS NULL` would parse as a subtraction and match every
@@ -148,15 +149,23 @@ final class Parser {
             return decidedBy(negated, List.of(low, order(left, negated ? ">" : "<=", sum())));
         }
         if (tokens.tryTake("IN")) {
+            requireNameIfStrict(left);
             return negatedIf(negated, in(left));
         }
         if (tokens.tryTake("LIKE")) {
+            requireNameIfStrict(left);
             return negatedIf(negated, like(require(Type.TEXT, left)));
         }
         if (negated) {
             throw tokens.refusal(tokens.place(), "expected BETWEEN, IN or LIKE");
         }
         return null;
+    }
+
+    private void requireNameIfStrict(Term left) {
+        if (isStrict && !left.isName()) {
+            throw tokens.refusal(left.place(), "expected a name before IN, LIKE or IS");
+        }
     }
 
     private Expression equality(Term left, boolean wanted, Term right) {
@@ -173,7 +182,7 @@ final class Parser {
 
     private Expression in(Term left) {
         tokens.expect("(");
-        Expression listed = tokens.kind() == Kind.TEXT ? inTexts(require(Type.TEXT, left)) : inNumbers(left);
+        Expression listed = isStrict || tokens.kind() == Kind.TEXT ? inTexts(require(Type.TEXT, left)) : inNumbers(left);
         tokens.expect(")");
         return listed;
     }
@@ -183,7 +192,7 @@ final class Parser {
         do {
             texts.add(text());
         } while (tokens.tryTake(","));
-        return message -> value.of(message) instanceof String text ? texts.contains(text) : null;
+        return message -> Values.test(value.of(message), texts::contains);
     }
 
     private Expression inNumbers(Term left) {
@@ -203,7 +212,8 @@ final class Parser {
         int place = tokens.place();
         try {
             LikePattern pattern = new LikePattern(text(), tokens.tryTake("ESCAPE") ? escape() : LikePattern.NO_ESCAPE);
-            return message -> value.of(message) instanceof String text ? pattern.matches(text) : null;
+            patternChars += tokens.place() - place;
+            return message -> Values.test(value.of(message), pattern::matches);
         } catch (IllegalArgumentException e) {
             throw tokens.refusal(place, e.getMessage());
         }
@@ -237,17 +247,19 @@ final class Parser {
         return new Term(
                 Type.NUMBER,
                 first.place(),
-                new Calculation(require(Type.NUMBER, first), operators.toString(), operands));
+                new Calculation(require(Type.NUMBER, first), operators.toString(), operands, isStrict));
     }
 
-    private record Calculation(Expression first, String operators, List<Expression> operands) implements Expression {
+    private record Calculation(Expression first, String operators, List<Expression> operands, boolean isStrict) implements Expression {
 
         @Override
         public Object of(Candidate message) {
             Object result = first.of(message);
             for (int i = 0; i < operands.size(); i++) {
-                result = Values.calculate(
-                        result, operators.charAt(i), operands.get(i).of(message));
+                Object operand = operands.get(i).of(message);
+                result = isStrict
+                        ? Values.calculateAsJava(result, operators.charAt(i), operand)
+                        : Values.calculate(result, operators.charAt(i), operand);
             }
             return result;
         }
@@ -260,10 +272,10 @@ final class Parser {
         }
         String sign = tokens.take();
         if (tokens.kind() == Kind.NUMBER) {
-            return constant(Type.NUMBER, place, number(sign));
+            return Term.constant(Type.NUMBER, place, number(sign));
         }
         Expression operand = require(Type.NUMBER, nested(this::signed));
-        return new Term(Type.NUMBER, place, new Calculation(message -> 0L, sign, List.of(operand)));
+        return new Term(Type.NUMBER, place, new Calculation(message -> 0L, sign, List.of(operand), isStrict));
     }
 
     private Term operand(int place) {
@@ -273,13 +285,13 @@ final class Parser {
             return inner;
         }
         if (tokens.isAt("TRUE") || tokens.isAt("FALSE")) {
-            return constant(Type.CONDITION, place, Boolean.valueOf(tokens.take()));
+            return Term.constant(Type.CONDITION, place, Boolean.valueOf(tokens.take()));
         }
         return switch (tokens.kind()) {
-            case TEXT -> constant(Type.TEXT, place, text());
-            case NUMBER -> constant(Type.NUMBER, place, number(""));
+            case TEXT -> Term.constant(Type.TEXT, place, isStrict ? new Values.Text(text()) : text());
+            case NUMBER -> Term.constant(Type.NUMBER, place, number(""));
             case NAME -> named(tokens.take(), place);
-            case QUOTED_NAME -> header(tokens.take(), place);
+            case QUOTED_NAME -> Term.header(tokens.take(), place);
             case SYMBOL, END ->
                 throw tokens.refusal(
                         place,
@@ -289,24 +301,9 @@ final class Parser {
         };
     }
 
-    private static Term named(String name, int place) {
-        return switch (name) {
-            case "key", "JMSXGroupID" -> new Term(Type.ANY, place, Candidate::key);
-            case "attempt", "JMSXDeliveryCount" -> new Term(Type.NUMBER, place, Candidate::attempt);
-            case "timestamp", "JMSTimestamp" -> new Term(Type.NUMBER, place, Candidate::appendTimeMillis);
-            case "JMSDeliveryMode" -> constant(Type.TEXT, place, "PERSISTENT");
-            case "JMSPriority" ->
-                new Term(Type.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
-            default -> header(name, place);
-        };
-    }
-
-    private static Term header(String name, int place) {
-        return new Term(Type.ANY, place, message -> message.header(name));
-    }
-
-    private static Term constant(Type type, int place, Object value) {
-        return new Term(type, place, message -> value);
+    private Term named(String name, int place) {
+        usesAttempt |= name.equals("JMSXDeliveryCount") || (!isStrict && name.equals("attempt"));
+        return isStrict ? Term.strictlyNamed(name, place) : Term.named(name, place);
     }
 
     private String text() {
@@ -324,11 +321,18 @@ final class Parser {
         }
         String literal = tokens.take().toLowerCase(Locale.ROOT).replaceAll("(?<=\\p{XDigit})_++(?=\\p{XDigit})", "");
         try {
+            if (isStrict && literal.matches("0x\\p{XDigit}{16}l")) {
+                // As in Java, the highest bit is the sign.
+                return new BigInteger(sign + literal.substring(2, 18), 16).longValue();
+            }
             if (literal.matches("(\\d+|0x\\p{XDigit}+)l?")) {
                 return Long.decode(sign + literal.replace("l", ""));
             }
             if (literal.matches("0b[01]+l?")) {
                 return Long.valueOf(sign + literal.substring(2).replace("l", ""), 2);
+            }
+            if (isStrict && literal.endsWith("f")) {
+                return Float.valueOf(sign + literal);
             }
             return Double.valueOf(sign + literal);
         } catch (NumberFormatException e) {

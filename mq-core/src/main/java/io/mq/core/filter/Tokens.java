@@ -29,15 +29,29 @@ final class Tokens {
 
     private static final int EXCERPT_LENGTH = 20;
 
+    /** The header fields that Jakarta Messaging excludes from selectors. */
+    private static final Set<String> UNSELECTABLE =
+            Set.of("JMSDestination", "JMSReplyTo", "JMSExpiration", "JMSRedelivered", "JMSDeliveryTime");
+
+    private final String field;
     private final String text;
+    private final boolean isStrict;
+    private int count;
     private int start;
     private int end;
     private Kind kind;
     private String value;
 
-    Tokens(String text) {
+    Tokens(String field, String text, boolean isStrict) {
+        this.field = field;
         this.text = text;
+        this.isStrict = isStrict;
         advance();
+    }
+
+    /** Returns the number of tokens read so far. */
+    int count() {
+        return count;
     }
 
     Kind kind() {
@@ -75,17 +89,17 @@ final class Tokens {
     }
 
     BrokerException refusal(int place, String why) {
-        return refusal(text, place, why);
+        return refusal(field, text, place, why);
     }
 
-    static BrokerException refusal(String text, int place, String why) {
+    static BrokerException refusal(String field, String text, int place, String why) {
         int position = text.codePointCount(0, place) + 1;
         int[] excerpt = text.substring(place).codePoints().limit(EXCERPT_LENGTH).toArray();
         String where = excerpt.length == 0 ? "its end" : new String(excerpt, 0, excerpt.length);
         return BrokerException.of(
                 Reason.INVALID_FIELD,
-                "filter is invalid at character " + position + " (" + where + "): " + why,
-                Map.of("field", "filter", "position", Integer.toString(position)));
+                field + " is invalid at character " + position + " (" + where + "): " + why,
+                Map.of("field", field, "position", Integer.toString(position)));
     }
 
     private void advance() {
@@ -107,6 +121,25 @@ final class Tokens {
             }
         } else if (!tryRead(NUMBER, Kind.NUMBER) && !tryRead(SYMBOL, Kind.SYMBOL)) {
             throw refusal(start, "expected a name, a value or an operator such as =, <>, AND, OR, NOT");
+        }
+        count++;
+        if (isStrict) {
+            requireStandard();
+        }
+    }
+
+    private void requireStandard() {
+        if (isAt("!=")) {
+            throw refusal(start, "Jakarta Messaging has no != operator; write <>");
+        }
+        if (kind == Kind.QUOTED_NAME && !value.startsWith("mq.")) {
+            throw refusal(start, "text goes in single quotes; double quotes are only for names that begin with mq.");
+        }
+        if (kind == Kind.NAME && value.contains(".")) {
+            throw refusal(start, "a name must be a Java identifier, without dots");
+        }
+        if (kind == Kind.NAME && UNSELECTABLE.contains(value)) {
+            throw refusal(start, "a selector cannot refer to this header field; copy its value into a property");
         }
     }
 

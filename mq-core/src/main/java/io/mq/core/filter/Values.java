@@ -1,5 +1,6 @@
 package io.mq.core.filter;
 
+import java.util.function.Predicate;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
@@ -21,7 +22,23 @@ final class Values {
      */
     private static final int NUMBER_LENGTH_MAX = 64;
 
+    /** A string of the strict dialect, which is never converted to another type. */
+    record Text(String value) {
+        static Text orNull(String value) {
+            return value == null ? null : new Text(value);
+        }
+    }
+
     private Values() {}
+
+    /** Tests a string. Returns null for a value of another type. */
+    static Boolean test(Object value, Predicate<String> condition) {
+        return unwrapped(value) instanceof String text ? condition.test(text) : null;
+    }
+
+    private static Object unwrapped(Object value) {
+        return value instanceof Text text ? text.value : value;
+    }
 
     /** Converts a value to a boolean, or returns null if that is not possible. */
     static Boolean truth(Object value) {
@@ -64,7 +81,7 @@ final class Values {
             Boolean b = truth(right);
             return a != null && b != null && a.equals(b) == wanted;
         }
-        return left.equals(right) == wanted;
+        return unwrapped(left).equals(unwrapped(right)) == wanted;
     }
 
     /** @param wanted tests the comparison result, which is negative, zero or positive */
@@ -74,11 +91,69 @@ final class Values {
         }
         Number a = number(left);
         Number b = number(right);
-        if (a instanceof Long x && b instanceof Long y) {
-            return wanted.test(x.compareTo(y));
+        if (a == null || b == null) {
+            return false;
+        }
+        if (isExact(a) && isExact(b)) {
+            return wanted.test(Long.compare(a.longValue(), b.longValue()));
+        }
+        double x = promoted(a, b);
+        double y = promoted(b, a);
+        if (Double.isNaN(x) || Double.isNaN(y)) {
+            // Only <> is true for NaN.
+            return wanted.test(-1) && wanted.test(1);
         }
         // Adding zero turns -0.0 into 0.0, because Double.compare treats the two as different.
-        return a != null && b != null && wanted.test(Double.compare(a.doubleValue() + 0.0, b.doubleValue() + 0.0));
+        return wanted.test(Double.compare(x + 0.0, y + 0.0));
+    }
+
+    private static boolean isExact(Number number) {
+        return number instanceof Long || number instanceof Integer;
+    }
+
+    /** Rounds an operand of an approximate operation to a float, unless one of the operands is a double. */
+    private static double promoted(Number operand, Number other) {
+        return operand instanceof Double || other instanceof Double ? operand.doubleValue() : operand.floatValue();
+    }
+
+    private static double approximate(double a, char operator, double b) {
+        return switch (operator) {
+            case '+' -> a + b;
+            case '-' -> a - b;
+            case '*' -> a * b;
+            default -> a / b;
+        };
+    }
+
+    /**
+     * Applies an arithmetic operator with Java's numeric promotion (JLS 5.6) and overflow. Returns null if an operand
+     * is not a number, or an integer is divided by zero.
+     */
+    static Number calculateAsJava(Object left, char operator, Object right) {
+        Number a = number(left);
+        Number b = number(right);
+        if (a == null || b == null) {
+            return null;
+        }
+        if (a instanceof Double || b instanceof Double) {
+            return approximate(a.doubleValue(), operator, b.doubleValue());
+        }
+        if (a instanceof Float || b instanceof Float) {
+            return (float) approximate(a.floatValue(), operator, b.floatValue());
+        }
+        if (operator == '/' && b.longValue() == 0) {
+            return null;
+        }
+        long exact = switch (operator) {
+            case '+' -> a.longValue() + b.longValue();
+            case '-' -> a.longValue() - b.longValue();
+            case '*' -> a.longValue() * b.longValue();
+            default -> a.longValue() / b.longValue();
+        };
+        if (a instanceof Integer && b instanceof Integer) {
+            return (int) exact;
+        }
+        return exact;
     }
 
     /**
@@ -91,12 +166,7 @@ final class Values {
         if (a == null || b == null) {
             return null;
         }
-        double near = switch (operator) {
-            case '+' -> a.doubleValue() + b.doubleValue();
-            case '-' -> a.doubleValue() - b.doubleValue();
-            case '*' -> a.doubleValue() * b.doubleValue();
-            default -> a.doubleValue() / b.doubleValue();
-        };
+        double near = approximate(a.doubleValue(), operator, b.doubleValue());
         if (!Double.isFinite(near)) {
             return null;
         }

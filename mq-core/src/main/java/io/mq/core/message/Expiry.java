@@ -26,11 +26,15 @@ public final class Expiry {
     }
 
     /**
-     * Returns the expiry time based on the shorter of the topic's and the message's TTL. The TTL header of a dead
-     * letter is ignored.
+     * Returns the earliest of the times that the topic's TTL, the message's TTL and its expiry header give. The headers
+     * of a dead letter are ignored.
      */
     public static long of(Topic topic, Record record, long appendTimeMillis) {
         long expiry = of(topic, appendTimeMillis);
+        String absolute = record.lastHeaderValue(Record.EXPIRES_HEADER);
+        if (absolute != null && MILLIS.matcher(absolute).matches() && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
+            expiry = Math.min(expiry, Long.parseLong(absolute));
+        }
         // Avoids decoding all headers of a record that has no TTL header.
         if (record.lastHeaderValue(HEADER) == null) {
             return expiry;

@@ -131,7 +131,7 @@ final class Explainer {
             return Explanation.of(
                     DeliveryState.FILTERED, "The message is skipped because its producer sent an unreadable batch.");
         }
-        if (isFiltered(stored.get())) {
+        if (isFiltered(stored.get(), place)) {
             return ended(DeliveryState.FILTERED);
         }
         return Expiry.of(topic, stored.get().record(), stored.get().appendedAt()) <= context.now()
@@ -140,13 +140,13 @@ final class Explainer {
     }
 
     private Explanation unlessFiltered(Place place, String done) {
-        return context.records().find(place).filter(this::isFiltered).isPresent()
+        return context.records().find(place).filter(stored -> isFiltered(stored, place)).isPresent()
                 ? ended(DeliveryState.FILTERED)
                 : Explanation.of(DeliveryState.DONE, done);
     }
 
-    private boolean isFiltered(Stored stored) {
-        return !context.state().filter(group).matches(stored.record(), stored.appendedAt(), 1);
+    private boolean isFiltered(Stored stored, Place place) {
+        return !stored.matches(context.state().filter(group), place);
     }
 
     private Explanation ended(DeliveryState end) {

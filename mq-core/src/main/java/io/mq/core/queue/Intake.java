@@ -115,7 +115,7 @@ final class Intake {
             }
             bytes += stored.map(Stored::bytes).orElse(0);
             if (stored.isPresent()
-                    && filter.matches(stored.get().record(), stored.get().appendedAt(), 1)) {
+                    && stored.get().matches(filter, place)) {
                 arrivals.add(arrival(topic, offset, stored.get(), digest));
             }
         }
@@ -137,12 +137,14 @@ final class Intake {
     private static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
         long expiry = Expiry.of(topic, stored.record(), stored.appendedAt());
         long key = stored.record().key().map(bytes -> digestOf(bytes, digest)).orElse(0L);
+        // An absolute expiry time can equal the append time, but a TTL of 0 would mean that there is none.
+        long ttlMillis = expiry > stored.appendedAt() ? expiry - stored.appendedAt() : -1;
         return new Arrival(
                 offset,
                 key,
                 stored.bytes(),
                 stored.appendedAt(),
-                expiry == Expiry.NEVER ? 0 : expiry - stored.appendedAt());
+                expiry == Expiry.NEVER ? 0 : ttlMillis);
     }
 
     /**

@@ -122,14 +122,11 @@ public final class LeasedBatch {
                 continue;
             }
             unsizedBytes += each.bytes() == 0 ? record.map(Record::sizeInBytes).orElse(0) : 0;
-            if (record.isPresent() && filter.matches(record.get(), each.appendedAt(), each.attempt())) {
+            Optional<QueuedRecord> message = record.map(found -> new QueuedRecord(
+                    topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), found));
+            if (message.isPresent() && message.get().matches(filter, each.attempt())) {
                 messages.add(new LeasedMessage(
-                        new QueuedRecord(
-                                topic,
-                                partition.partition(),
-                                each.offset(),
-                                Instant.ofEpochMilli(each.appendedAt()),
-                                record.get()),
+                        message.get(),
                         each.attempt(),
                         new Token(partition, each.offset(), share.leaseId).toString()));
             } else {

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.filter.Filter;
 import io.mq.batch.Record;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.Topic;
@@ -9,5 +10,9 @@ import java.time.Instant;
 public record QueuedRecord(Topic topic, int partition, long offset, Instant appendTime, Record record) {
     public String messageId() {
         return MessageId.of(topic.partition(partition), offset);
+    }
+
+    boolean matches(Filter filter, int attempt) {
+        return filter.isAll() || filter.matches(record, appendTime.toEpochMilli(), attempt, this::messageId);
     }
 }

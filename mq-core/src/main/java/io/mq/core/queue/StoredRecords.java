@@ -1,5 +1,7 @@
 package io.mq.core.queue;
 
+import io.mq.core.filter.Filter;
+import io.mq.core.message.MessageId;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -63,7 +65,12 @@ final class StoredRecords {
     private long cachedBytes;
 
     /** @param bytes the record's size as computed by {@link RecordCodec#weightOf} */
-    record Stored(Record record, int bytes, long appendedAt) {}
+    record Stored(Record record, int bytes, long appendedAt) {
+        /** Tests the message at {@code place} for its first delivery attempt. */
+        boolean matches(Filter filter, Place place) {
+            return filter.isAll() || filter.matches(record, appendedAt, 1, () -> MessageId.of(place.log(), place.offset()));
+        }
+    }
 
     /** @param records the encoded records; empty if the producer's data is malformed */
     private record Batch(

@@ -1,5 +1,6 @@
 package io.mq.core.search;
 
+import java.util.function.Supplier;
 import io.mq.batch.Record;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
@@ -40,10 +41,10 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
         return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
     }
 
-    boolean areMetBy(Record record, long appendTimeMillis) {
+    boolean areMetBy(Record record, long appendTimeMillis, Supplier<String> id) {
         return (key.isEmpty() || key.equals(record.key()))
                 && (headers.isEmpty() || hasHeaders(record))
-                && filter.matches(record, appendTimeMillis, 1)
+                && filter.matches(record, appendTimeMillis, 1, id)
                 && (text.isEmpty() || hasText(record));
     }
 

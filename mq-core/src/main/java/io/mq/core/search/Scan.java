@@ -1,5 +1,6 @@
 package io.mq.core.search;
 
+import io.mq.core.message.MessageId;
 import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
@@ -165,8 +166,8 @@ final class Scan {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
             Record record = RecordCodec.decodeCompactly(encoded);
-            if (query.criteria().areMetBy(record, batch.appendTimeMillis())
-                    && deliveryFilter.admits(batch, encoded, 1)) {
+            if (query.criteria().areMetBy(record, batch.appendTimeMillis(), () -> MessageId.of(place.log(), place.offset()))
+                    && deliveryFilter.admits(batch, encoded, place.log(), place.offset(), 1)) {
                 keep(place, batch, record);
             }
         } catch (InvalidBatchException e) {

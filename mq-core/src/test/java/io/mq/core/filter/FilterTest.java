@@ -31,7 +31,7 @@ class FilterTest {
             new Header("key", "header"));
 
     private static boolean matches(String filter) {
-        return Filter.parse(filter).matches(ORDER, 5000, 2);
+        return Filter.parse(filter).matches(ORDER, 5000, 2, () -> "1-0-0");
     }
 
     @ParameterizedTest

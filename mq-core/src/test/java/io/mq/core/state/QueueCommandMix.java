@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.command.AdvanceLogStartCommand;
@@ -60,7 +61,7 @@ public final class QueueCommandMix {
                 new ConfigureGroupCommand(
                         queue.group(),
                         Optional.of(GroupSettings.DEFAULTS.asQueue()).filter(any -> random.nextBoolean()),
-                        GroupSettings.DEFAULTS.asQueue().withFilter(offset == 0 ? "a = 'ü'" : ""),
+                        GroupSettings.DEFAULTS.asQueue().withFilter(List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset)),
                         now),
                 new LeaseCommand(
                         queue,
@@ -73,7 +74,7 @@ public final class QueueCommandMix {
                                 100,
                                 0,
                                 true,
-                                random.nextBoolean()))),
+                                random.nextBoolean()).of(offset % 2 == 0 ? List.of() : List.of(new Choice(2, Choice.NO_PREDECESSOR), new Choice(5, 2), new Choice(offset, 0))))),
                 new SettleCommand(
                         queue,
                         now,

@@ -382,7 +382,7 @@ public final class MessageFetcher {
             context.listener().skippedUnreadable(topic, 1);
             return Optional.empty();
         }
-        if (!filter.admits(batch, record, 1)) {
+        if (!filter.admits(batch, record, id, offset, 1)) {
             return Optional.empty();
         }
         return Optional.of(new Fetched.Message(
