@@ -129,14 +129,23 @@ class AccessTest {
 
     /** These calls require only authentication. Listings omit the items that the caller may not see. */
     private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens", "AbortTransaction", "ListTransactions");
+            "Ping",
+            "PingStream",
+            "WatchLeader",
+            "ListTopics",
+            "ListConsumerGroups",
+            "DescribeCaller",
+            "ListTokens",
+            "AbortTransaction",
+            "ListTransactions");
 
     @RegisterExtension
     private final ServerFixture server = ServerFixture.with("mq.access.sign-in=required");
 
     private static Map<String, Message> requests() {
         Map<String, Message> requests = new LinkedHashMap<>();
-TransactionPublish.Builder publish = TransactionPublish.newBuilder().setTopic(ORDERS).setBatch(ProducedBatches.of("message"));
+        TransactionPublish.Builder publish =
+                TransactionPublish.newBuilder().setTopic(ORDERS).setBatch(ProducedBatches.of("message"));
         Stream.of(
                         CreateTopicRequest.newBuilder().setName(ORDERS).build(),
                         PublishRequest.newBuilder().setTopic(ORDERS).build(),
@@ -206,12 +215,23 @@ TransactionPublish.Builder publish = TransactionPublish.newBuilder().setTopic(OR
                                 .build(),
                         CancelScheduledRequest.newBuilder().setTopic(ORDERS).build(),
                         TransactRequest.newBuilder().addPublishes(publish).build(),
-PrepareTransactionRequest.newBuilder().setXid("x").addPublishes(publish).build(),
-AbortTransactionRequest.newBuilder().setId(TransactionId.newBuilder().setTransactorId(1).setSequence(1)).build(),
-DecideTransactionRequest.newBuilder().setXid("x").setDecision(DecideTransactionRequest.Decision.ROLLBACK).setForce(true).build(),
-ListTransactionsRequest.getDefaultInstance(),
-ForgetTransactionRequest.newBuilder().setXid("x").build(),
-PingRequest.getDefaultInstance(),
+                        PrepareTransactionRequest.newBuilder()
+                                .setXid("x")
+                                .addPublishes(publish)
+                                .build(),
+                        AbortTransactionRequest.newBuilder()
+                                .setId(TransactionId.newBuilder()
+                                        .setTransactorId(1)
+                                        .setSequence(1))
+                                .build(),
+                        DecideTransactionRequest.newBuilder()
+                                .setXid("x")
+                                .setDecision(DecideTransactionRequest.Decision.ROLLBACK)
+                                .setForce(true)
+                                .build(),
+                        ListTransactionsRequest.getDefaultInstance(),
+                        ForgetTransactionRequest.newBuilder().setXid("x").build(),
+                        PingRequest.getDefaultInstance(),
                         WatchLeaderRequest.getDefaultInstance(),
                         DescribeClusterRequest.getDefaultInstance(),
                         DrainNodeRequest.getDefaultInstance(),

@@ -45,16 +45,17 @@ class DiskErrorsTest {
     }
 
     @Test
-void fullDiskRefusesOnlyTransactionsThatPublish() {
-full.createTopic("t", 1);
-TransactRequest.Builder request = TransactRequest.newBuilder().addOffsets(TransactionOffset.newBuilder().setTopic("t").setConsumerGroup("g"));
-full.queue().transact(request.build());
+    void fullDiskRefusesOnlyTransactionsThatPublish() {
+        full.createTopic("t", 1);
+        TransactRequest.Builder request = TransactRequest.newBuilder()
+                .addOffsets(TransactionOffset.newBuilder().setTopic("t").setConsumerGroup("g"));
+        full.queue().transact(request.build());
 
-request.addPublishes(TransactionPublish.newBuilder().setTopic("t").setBatch(ProducedBatches.of("x")));
-assertThatCall(() -> full.queue().transact(request.build())).hasReason(Reason.DISK_FULL);
-}
+        request.addPublishes(TransactionPublish.newBuilder().setTopic("t").setBatch(ProducedBatches.of("x")));
+        assertThatCall(() -> full.queue().transact(request.build())).hasReason(Reason.DISK_FULL);
+    }
 
-private void overwrite(String stored, String with) throws IOException {
+    private void overwrite(String stored, String with) throws IOException {
         Path segment;
         try (Stream<Path> files = Files.walk(server.directory().resolve("shards"))) {
             segment = files.filter(file -> file.toString().endsWith(".log"))

@@ -1,19 +1,13 @@
 package io.mq.grpc;
 
-import io.mq.core.error.Reason;
-import io.mq.grpc.wire.RequestAddress;
-import java.io.IOException;
-import java.util.Collections;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import io.mq.core.cluster.Operation;
+import io.mq.core.error.Reason;
+import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
@@ -22,7 +16,6 @@ import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.DecideTransactionRequest;
 import io.mq.proto.DecideTransactionRequest.Decision;
-import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ForgetTransactionRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.ListTransactionsRequest;
@@ -42,12 +35,19 @@ import io.mq.proto.TransactionOffset;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransactionPublished;
 import io.mq.proto.TransactionState;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the transaction calls on a node that encrypts what it stores. */
 class TransactionsTest {
 
     @RegisterExtension
-    final ServerFixture server = ServerFixture.with("mq.encryption.master-key=" + "0123456789abcdef".repeat(4), "mq.limits.message-bytes-max=1MiB");
+    final ServerFixture server = ServerFixture.with(
+            "mq.encryption.master-key=" + "0123456789abcdef".repeat(4), "mq.limits.message-bytes-max=1MiB");
 
     @BeforeEach
     void createTopics() {
@@ -58,11 +58,16 @@ class TransactionsTest {
     }
 
     private static TransactionId id(long sequence) {
-        return TransactionId.newBuilder().setTransactorId(42).setSequence(sequence).build();
+        return TransactionId.newBuilder()
+                .setTransactorId(42)
+                .setSequence(sequence)
+                .build();
     }
 
     private static TransactionPublish.Builder to(String topic, String payload) {
-        return TransactionPublish.newBuilder().setTopic(topic).addMessages(Record.newBuilder().setPayload(ByteString.copyFromUtf8(payload)));
+        return TransactionPublish.newBuilder()
+                .setTopic(topic)
+                .addMessages(Record.newBuilder().setPayload(ByteString.copyFromUtf8(payload)));
     }
 
     private static TransactRequest.Builder result() {
@@ -74,7 +79,10 @@ class TransactionsTest {
     }
 
     private static TransactionOffset.Builder offset(long offset) {
-        return TransactionOffset.newBuilder().setTopic("in").setConsumerGroup("g").setOffset(offset);
+        return TransactionOffset.newBuilder()
+                .setTopic("in")
+                .setConsumerGroup("g")
+                .setOffset(offset);
     }
 
     private static PrepareTransactionRequest.Builder prepare(String xid) {
@@ -98,20 +106,33 @@ class TransactionsTest {
     }
 
     private TransactionState abort(long sequence) {
-        return server.queue().abortTransaction(AbortTransactionRequest.newBuilder().setId(id(sequence)).build()).getState();
+        return server.queue()
+                .abortTransaction(
+                        AbortTransactionRequest.newBuilder().setId(id(sequence)).build())
+                .getState();
     }
 
     private List<TransactionDescription> list() {
-        return server.queue().listTransactions(ListTransactionsRequest.getDefaultInstance()).getTransactionsList();
+        return server.queue()
+                .listTransactions(ListTransactionsRequest.getDefaultInstance())
+                .getTransactionsList();
     }
 
     private List<String> output() {
-        return server.queue().peek(PeekRequest.newBuilder().setTopic("out").build()).getMessagesList().stream().map(Requests::text).toList();
+        return server.queue().peek(PeekRequest.newBuilder().setTopic("out").build()).getMessagesList().stream()
+                .map(Requests::text)
+                .toList();
     }
 
     private SubscribeClient workerWithPrefetchOfOne() {
-        server.queue().alterConsumerGroup(AlterConsumerGroupRequest.newBuilder().setConsumerGroup("q")
-                .setSettings(GroupSettings.newBuilder().setAckMode(AckMode.QUEUE).setPrefetch(1).setLease(Duration.newBuilder().setSeconds(3600))).build());
+        server.queue()
+                .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup("q")
+                        .setSettings(GroupSettings.newBuilder()
+                                .setAckMode(AckMode.QUEUE)
+                                .setPrefetch(1)
+                                .setLease(Duration.newBuilder().setSeconds(3600)))
+                        .build());
         return server.subscribe(Requests.member("in", "q", "worker"));
     }
 
@@ -119,10 +140,14 @@ class TransactionsTest {
     void commitPublishesAcksAndFreesThePrefetchExactlyOnce() {
         SubscribeClient worker = workerWithPrefetchOfOne();
         SubscribeClient reader = server.subscribe(Requests.reader("out"));
-        TransactRequest.Builder request = result().setId(id(1)).addAcks(ack(worker.await(1).get(0)))
-                .addPublishes(TransactionPublish.newBuilder().setTopic("out").setBatch(ProducedBatches.compressed("a", "b")));
+        TransactRequest.Builder request = result().setId(id(1))
+                .addAcks(ack(worker.await(1).get(0)))
+                .addPublishes(
+                        TransactionPublish.newBuilder().setTopic("out").setBatch(ProducedBatches.compressed("a", "b")));
 
-        assertThat(call(request).getPublishedList()).extracting(TransactionPublished::getBaseOffset).containsExactly(0L, 1L);
+        assertThat(call(request).getPublishedList())
+                .extracting(TransactionPublished::getBaseOffset)
+                .containsExactly(0L, 1L);
         assertThat(worker.awaitTexts(2)).containsExactly("first", "second");
         assertThat(reader.awaitTexts(3)).containsExactly("result", "a", "b");
 
@@ -138,7 +163,8 @@ class TransactionsTest {
         assertThat(abort(1)).isEqualTo(TransactionState.TRANSACTION_ROLLED_BACK);
         assertThatCall(() -> call(result().setId(id(1)))).hasReason(Reason.TRANSACTION_ROLLED_BACK);
 
-        assertThat(call(decision("x", Decision.ROLLBACK).setPrepareId(id(2)))).isEqualTo(TransactionState.TRANSACTION_ROLLED_BACK);
+        assertThat(call(decision("x", Decision.ROLLBACK).setPrepareId(id(2))))
+                .isEqualTo(TransactionState.TRANSACTION_ROLLED_BACK);
         assertThatCall(() -> call(prepare("x").setId(id(2)))).hasReason(Reason.TRANSACTION_ROLLED_BACK);
         assertThat(list()).isEmpty();
         assertThat(output()).isEmpty();
@@ -148,30 +174,45 @@ class TransactionsTest {
     void keysAndDelaysWorkAsInAPublish() {
         server.createTopic("wide", 16);
         ByteString key = ByteString.copyFromUtf8("customer-7");
-        int partition = server.queue().publish(Requests.message("wide", "x").setKey(key).build()).getPartition();
+        int partition = server.queue()
+                .publish(Requests.message("wide", "x").setKey(key).build())
+                .getPartition();
 
         TransactResponse response = call(TransactRequest.newBuilder()
-                .addPublishes(TransactionPublish.newBuilder().setTopic("wide").addMessages(Record.newBuilder().setKey(key)))
+                .addPublishes(TransactionPublish.newBuilder()
+                        .setTopic("wide")
+                        .addMessages(Record.newBuilder().setKey(key)))
                 .addPublishes(to("out", "never").setDelay(Duration.newBuilder().setSeconds(3600)))
                 .addPublishes(to("out", "soon").setDelay(Duration.newBuilder().setNanos(1_000_000))));
 
         assertThat(response.getPublished(0).getPartition()).isEqualTo(partition);
-        server.queue().cancelScheduled(CancelScheduledRequest.newBuilder().setTopic("out").setScheduleId(response.getPublished(1).getScheduleId()).build());
+        server.queue()
+                .cancelScheduled(CancelScheduledRequest.newBuilder()
+                        .setTopic("out")
+                        .setScheduleId(response.getPublished(1).getScheduleId())
+                        .build());
         assertThat(server.subscribe(Requests.reader("out")).awaitTexts(1)).containsExactly("soon");
     }
 
     @Test
     void seekFencesOffsetsWithAndWithoutAGeneration() throws InterruptedException {
         ConsumeClient consumer = ConsumeClient.open(server.calls());
-        consumer.init(ConsumeInit.newBuilder().addTopics("in").setConsumerGroup("g").build());
+        consumer.init(
+                ConsumeInit.newBuilder().addTopics("in").setConsumerGroup("g").build());
         Assigned assigned = consumer.nextAssigned();
         call(result().addOffsets(offset(1).setGeneration(assigned.getGeneration())));
         call(result().addOffsets(offset(2)));
 
-        var sought = server.queue().seek(SeekRequest.newBuilder().setTopic("in").setConsumerGroup("g").setTo(StartPosition.newBuilder().setEarliest(true)).build());
+        var sought = server.queue()
+                .seek(SeekRequest.newBuilder()
+                        .setTopic("in")
+                        .setConsumerGroup("g")
+                        .setTo(StartPosition.newBuilder().setEarliest(true))
+                        .build());
 
         assertThat(sought.getPartitions(0).getOffsetBefore()).isEqualTo(2);
-        assertThatCall(() -> call(result().addOffsets(offset(2).setGeneration(assigned.getGeneration())))).hasReason(Reason.COMMIT_FENCED);
+        assertThatCall(() -> call(result().addOffsets(offset(2).setGeneration(assigned.getGeneration()))))
+                .hasReason(Reason.COMMIT_FENCED);
         assertThatCall(() -> call(result().addOffsets(offset(2)))).hasReason(Reason.COMMIT_FENCED);
         assertThat(output()).hasSize(2);
     }
@@ -181,8 +222,12 @@ class TransactionsTest {
         String method = MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
         TransactRequest.Builder request = result().addOffsets(offset(1).setGeneration(1));
 
-        assertThat(RequestAddress.of(method, request.build().toByteArray()).operation()).isEqualTo(Operation.MESSAGES);
-        assertThat(RequestAddress.of(method, request.addOffsets(offset(1)).build().toByteArray()).operation()).isEqualTo(new Operation.Group("g"));
+        assertThat(RequestAddress.of(method, request.build().toByteArray()).operation())
+                .isEqualTo(Operation.MESSAGES);
+        assertThat(RequestAddress.of(
+                                method, request.addOffsets(offset(1)).build().toByteArray())
+                        .operation())
+                .isEqualTo(new Operation.Group("g"));
     }
 
     @Test
@@ -190,16 +235,29 @@ class TransactionsTest {
         Message leased = workerWithPrefetchOfOne().await(1).get(0);
 
         assertThatCall(() -> call(result().addPublishes(to("missing", "x")))).hasReason(Reason.TOPIC_NOT_FOUND);
-        assertThatCall(() -> call(result().addPublishes(to("in", "x").setPartition(-1)))).hasText("partition");
-        assertThatCall(() -> call(result().addPublishes(to("in", "x".repeat((1 << 20) + 1))))).hasReason(Reason.MESSAGE_TOO_LARGE);
-        assertThatCall(() -> call(result().addPublishes(to("in", "x").clearMessages()))).hasFieldViolation("publishes");
-        assertThatCall(() -> call(result().addPublishes(to("in", "x").clearMessages().setBatch(ProducedBatches.of("x").toBuilder().setCount(2))))).hasReason(Reason.INVALID_BATCH);
-        assertThatCall(() -> call(result().addAllPublishes(Collections.nCopies(1000, to("in", "x").build())))).hasText("at most 1000");
-        assertThatCall(() -> call(result().addAcks(ack(leased).addTokens("nonsense")))).hasFieldViolation("token");
-        assertThatCall(() -> call(result().addAcks(ack(leased).setConsumerGroup("missing")))).hasReason(Reason.GROUP_NOT_FOUND);
+        assertThatCall(() -> call(result().addPublishes(to("in", "x").setPartition(-1))))
+                .hasText("partition");
+        assertThatCall(() -> call(result().addPublishes(to("in", "x".repeat((1 << 20) + 1)))))
+                .hasReason(Reason.MESSAGE_TOO_LARGE);
+        assertThatCall(() -> call(result().addPublishes(to("in", "x").clearMessages())))
+                .hasFieldViolation("publishes");
+        assertThatCall(() -> call(result().addPublishes(to("in", "x")
+                        .clearMessages()
+                        .setBatch(ProducedBatches.of("x").toBuilder().setCount(2)))))
+                .hasReason(Reason.INVALID_BATCH);
+        assertThatCall(() -> call(result().addAllPublishes(
+                                Collections.nCopies(1000, to("in", "x").build()))))
+                .hasText("at most 1000");
+        assertThatCall(() -> call(result().addAcks(ack(leased).addTokens("nonsense"))))
+                .hasFieldViolation("token");
+        assertThatCall(() -> call(result().addAcks(ack(leased).setConsumerGroup("missing"))))
+                .hasReason(Reason.GROUP_NOT_FOUND);
         assertThatCall(() -> call(result().addOffsets(offset(3)))).hasReason(Reason.OFFSET_OUT_OF_RANGE);
-        assertThatCall(() -> call(result().addOffsets(offset(1).setConsumerGroup("q")))).hasReason(Reason.WRONG_ACK_MODE);
-        assertThatCall(() -> call(result().addOffsets(offset(1)).addOffsets(offset(1).setConsumerGroup("h")))).hasFieldViolation("offsets");
+        assertThatCall(() -> call(result().addOffsets(offset(1).setConsumerGroup("q"))))
+                .hasReason(Reason.WRONG_ACK_MODE);
+        assertThatCall(() ->
+                        call(result().addOffsets(offset(1)).addOffsets(offset(1).setConsumerGroup("h"))))
+                .hasFieldViolation("offsets");
         assertThatCall(() -> call(result().setId(id(0)))).hasFieldViolation("sequence");
         assertThatCall(() -> call(TransactRequest.newBuilder())).hasFieldViolation("request");
         assertThatCall(() -> call(prepare("two words"))).hasFieldViolation("xid");
@@ -233,7 +291,8 @@ class TransactionsTest {
 
     @Test
     void forcedRollbackRedeliversAndIsReportedUntilForgotten() {
-        ForgetTransactionRequest forget = ForgetTransactionRequest.newBuilder().setXid("x").build();
+        ForgetTransactionRequest forget =
+                ForgetTransactionRequest.newBuilder().setXid("x").build();
         SubscribeClient worker = workerWithPrefetchOfOne();
         call(prepare("x").addAcks(ack(worker.await(1).get(0))));
         call(TransactRequest.newBuilder().addAcks(ack(worker.await(2).get(1))));
@@ -242,7 +301,9 @@ class TransactionsTest {
         call(decision("x", Decision.ROLLBACK).setForce(true));
 
         assertThat(worker.awaitTexts(3)).containsExactly("first", "second", "first");
-        assertThat(call(decision("x", Decision.COMMIT))).isEqualTo(TransactionState.TRANSACTION_HEURISTIC_ROLLBACK).isEqualTo(list().get(0).getState());
+        assertThat(call(decision("x", Decision.COMMIT)))
+                .isEqualTo(TransactionState.TRANSACTION_HEURISTIC_ROLLBACK)
+                .isEqualTo(list().get(0).getState());
         server.queue().forgetTransaction(forget);
         assertThat(list()).isEmpty();
         assertThat(output()).isEmpty();

@@ -1,7 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.shard.TransactionMemory;
-import io.mq.core.state.ShardState;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
@@ -38,6 +36,7 @@ import io.mq.core.broker.shard.RecoveryMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.shard.TransactionMemory;
 import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
@@ -68,6 +67,7 @@ import io.mq.core.overview.Timeline;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.StateMemory;
 import io.mq.core.search.Searches;
+import io.mq.core.state.ShardState;
 import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.DataDirectory;
@@ -209,8 +209,8 @@ final class BrokerAssembly {
         List<Shard> opened = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
             ShardData data = recovered.get(shard);
-            Journal journal =
-                    new BudgetedJournal(data.journal(), data.state(), memory.account(Share.JOURNAL), metadata, transactionMemory);
+            Journal journal = new BudgetedJournal(
+                    data.journal(), data.state(), memory.account(Share.JOURNAL), metadata, transactionMemory);
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
         Shards shards = new Shards(opened, membership.isPresent());

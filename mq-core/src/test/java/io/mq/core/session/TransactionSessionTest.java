@@ -1,9 +1,19 @@
 package io.mq.core.session;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Records;
+import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.Subject;
 import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionDescription;
+import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
+import io.mq.core.overview.Attention;
 import io.mq.core.overview.Concern;
 import java.time.Duration;
 import java.util.Collections;
@@ -14,22 +24,18 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.batch.Records;
-import io.mq.core.access.Quota;
-import io.mq.core.access.Subject;
-import io.mq.core.broker.transaction.TransactionDescription;
-import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.broker.transaction.TransactionState;
-import io.mq.core.overview.Attention;
 
 class TransactionSessionTest extends SessionFixture {
 
     private static TransactionRequest publishing(long sequence, String... topics) {
-        return new TransactionRequest(Optional.of(new RequestId(1, sequence)),
-                Stream.of(topics).map(topic -> new TransactionRequest.Publish(topic, OptionalInt.empty(), List.of(Records.record("x")), Optional.empty(), Due.NOW)).toList(), List.of(), List.of());
+        return new TransactionRequest(
+                Optional.of(new RequestId(1, sequence)),
+                Stream.of(topics)
+                        .map(topic -> new TransactionRequest.Publish(
+                                topic, OptionalInt.empty(), List.of(Records.record("x")), Optional.empty(), Due.NOW))
+                        .toList(),
+                List.of(),
+                List.of());
     }
 
     private TransactionSession publisher(String name) {
@@ -44,9 +50,17 @@ class TransactionSessionTest extends SessionFixture {
         var acks = List.of(new TransactionRequest.Acks("news", "w", List.of("1-0-0-1")));
         var offsets = List.of(new TransactionRequest.Offset("news", "g", 0, 0, OptionalLong.empty(), ""));
 
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.transact(publishing(1, "news", "payroll")).join());
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.prepare("x", new TransactionRequest(Optional.empty(), List.of(), acks, List.of())).join());
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.transact(new TransactionRequest(Optional.empty(), List.of(), List.of(), offsets)).join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> alice.transact(publishing(1, "news", "payroll")).join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> alice.prepare("x", new TransactionRequest(Optional.empty(), List.of(), acks, List.of()))
+                        .join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> alice.transact(new TransactionRequest(Optional.empty(), List.of(), List.of(), offsets))
+                        .join());
         assertThat(fixture.fetch("news", 0, 0)).isEmpty();
     }
 
@@ -63,8 +77,11 @@ class TransactionSessionTest extends SessionFixture {
     void ownerCommitsEvenWithoutPermissionOrQuota() {
         TransactionSession alice = publisher("alice");
         put(new Quota(Subject.user("alice"), Map.of(QuotaLimit.PUBLISH_MESSAGES, 1L)).toEntry());
-        alice.prepare("x", publishing(1, Collections.nCopies(20, "news").toArray(String[]::new))).join();
-        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.transact(publishing(2, "news")).join());
+        alice.prepare("x", publishing(1, Collections.nCopies(20, "news").toArray(String[]::new)))
+                .join();
+        assertRefused(
+                Reason.QUOTA_EXCEEDED,
+                () -> alice.transact(publishing(2, "news")).join());
         deny("alice", "publish topic:news");
 
         assertThat(alice.decide("x", true).join()).isEqualTo(TransactionState.COMMITTED);
@@ -81,12 +98,15 @@ class TransactionSessionTest extends SessionFixture {
         assertRefused(Reason.PERMISSION_DENIED, () -> bob.decide("x", false).join());
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.force("x", true).join());
         assertThat(admin.transactions().list(false).join()).isEmpty();
-        assertThat(admin.transactions().list(true).join()).extracting(TransactionDescription::owner).containsExactly("alice");
+        assertThat(admin.transactions().list(true).join())
+                .extracting(TransactionDescription::owner)
+                .containsExactly("alice");
 
         admin.transactions().force("x", false).join();
         assertRefused(Reason.PERMISSION_DENIED, () -> bob.forget("x").join());
         alice.forget("x").join();
-        assertThat(auditEvents).filteredOn(event -> event.outcome() == Audit.Outcome.DONE)
+        assertThat(auditEvents)
+                .filteredOn(event -> event.outcome() == Audit.Outcome.DONE)
                 .extracting(event -> event.user() + " " + event.action() + " " + event.object())
                 .containsExactly("admin force-rollback transaction x", "alice forget transaction x");
     }
@@ -96,11 +116,20 @@ class TransactionSessionTest extends SessionFixture {
         admin.transactions().prepare("1:ab:cd", publishing(1, "news")).join();
         fixture.passTime(Duration.ofMinutes(1));
 
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(new Attention(fixture.broker().sampler().current().join()).concerns()).extracting(Concern::kind).containsExactly(Concern.Kind.TRANSACTION_IN_DOUBT));
-        assertThat(fixture.broker().status().health().problems()).singleElement().asString().contains("1:ab:cd", "mq transaction list");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(new Attention(
+                                        fixture.broker().sampler().current().join())
+                                .concerns())
+                        .extracting(Concern::kind)
+                        .containsExactly(Concern.Kind.TRANSACTION_IN_DOUBT));
+        assertThat(fixture.broker().status().health().problems())
+                .singleElement()
+                .asString()
+                .contains("1:ab:cd", "mq transaction list");
         assertThat(fixture.broker().status().health().isReady()).isTrue();
 
         admin.transactions().decide("1:ab:cd", true).join();
-        await().atMost(Duration.ofMinutes(1)).until(() -> fixture.broker().status().health().problems().isEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> fixture.broker().status().health().problems().isEmpty());
     }
 }

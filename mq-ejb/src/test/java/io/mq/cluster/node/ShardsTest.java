@@ -138,28 +138,47 @@ class ShardsTest {
     }
 
     @Test
-void transactionAcrossShardsIsRepeatedAndDecidedThroughOtherNodes() {
-create("n1", "ledger");
-var offset = new TransactionRequest.Offset("ledger", "auditors", 1, 0, OptionalLong.empty(), "");
-TransactionRequest plain = toEveryPartition(1, "plain", List.of(offset));
+    void transactionAcrossShardsIsRepeatedAndDecidedThroughOtherNodes() {
+        create("n1", "ledger");
+        var offset = new TransactionRequest.Offset("ledger", "auditors", 1, 0, OptionalLong.empty(), "");
+        TransactionRequest plain = toEveryPartition(1, "plain", List.of(offset));
 
-assertThat(broker("n2").transactions().transact("", plain).join().stored()).hasSize(PARTITIONS);
-assertThat(broker("n3").transactions().transact("", plain).join().isDuplicate()).isTrue();
-broker("n1").transactions().prepare("", "x", toEveryPartition(2, "xa", List.of())).join();
-assertThat(broker("n2").transactions().prepared().list(owner -> true, topic -> true).join()).singleElement().satisfies(listed -> assertThat(listed.messages()).isEqualTo(PARTITIONS));
-broker("n3").transactions().prepared().decide("x", true, false, owner -> {}).join();
+        assertThat(broker("n2").transactions().transact("", plain).join().stored())
+                .hasSize(PARTITIONS);
+        assertThat(broker("n3").transactions().transact("", plain).join().isDuplicate())
+                .isTrue();
+        broker("n1")
+                .transactions()
+                .prepare("", "x", toEveryPartition(2, "xa", List.of()))
+                .join();
+        assertThat(broker("n2")
+                        .transactions()
+                        .prepared()
+                        .list(owner -> true, topic -> true)
+                        .join())
+                .singleElement()
+                .satisfies(listed -> assertThat(listed.messages()).isEqualTo(PARTITIONS));
+        broker("n3")
+                .transactions()
+                .prepared()
+                .decide("x", true, false, owner -> {})
+                .join();
 
-for (int partition = 0; partition < PARTITIONS; partition++) {
-assertThat(payloads("n1", "ledger", partition)).containsExactly("plain", "xa");
-}
-}
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            assertThat(payloads("n1", "ledger", partition)).containsExactly("plain", "xa");
+        }
+    }
 
-private static TransactionRequest toEveryPartition(long sequence, String text, List<TransactionRequest.Offset> offsets) {
-var publishes = IntStream.range(0, PARTITIONS).mapToObj(partition -> new TransactionRequest.Publish("ledger", OptionalInt.of(partition), List.of(record(text)), Optional.empty(), Due.NOW)).toList();
-return new TransactionRequest(Optional.of(new RequestId(1, sequence)), publishes, List.of(), offsets);
-}
+    private static TransactionRequest toEveryPartition(
+            long sequence, String text, List<TransactionRequest.Offset> offsets) {
+        var publishes = IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new TransactionRequest.Publish(
+                        "ledger", OptionalInt.of(partition), List.of(record(text)), Optional.empty(), Due.NOW))
+                .toList();
+        return new TransactionRequest(Optional.of(new RequestId(1, sequence)), publishes, List.of(), offsets);
+    }
 
-@Test
+    @Test
     void publishesFromOneNodeStayInOrder() {
         create("n2", "lines");
         // Open the producer first, as every publish stream does.

@@ -60,8 +60,7 @@ public final class TransactionCalls {
                                 .setState(TransactionMessages.toProto(state))
                                 .build()));
         methods.replace(
-                MessageQueueServiceGrpc.getListTransactionsMethod(),
-                handler(TransactionCalls::list, TransactionMessages::toProto));
+                MessageQueueServiceGrpc.getListTransactionsMethod(), handler(this::list, TransactionMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getForgetTransactionMethod(),
                 handler(
@@ -94,9 +93,10 @@ public final class TransactionCalls {
         return session.rollBack(request.getXid(), TransactionMessages.id(request.getPrepareId()));
     }
 
-    private static CompletableFuture<Page<TransactionDescription>> list(
+    private CompletableFuture<Page<TransactionDescription>> list(
             TransactionSession session, ListTransactionsRequest request) {
         Page.Request page = new Page.Request("", request.getPageToken(), request.getPageSize());
-        return session.list(request.getAllUsers()).thenApply(all -> Page.of(all, TransactionDescription::xid, page));
+        return session.list(request.getAllUsers())
+                .thenApplyAsync(all -> Page.of(all, TransactionDescription::xid, page), responses.loop());
     }
 }

@@ -1,7 +1,16 @@
 package io.mq.core.broker.transaction;
 
+import static io.mq.core.broker.transaction.SimulatedShards.CLOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.Record;
 import io.mq.batch.Seeds;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
 import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.broker.transaction.SimulatedShards.Node;
+import io.mq.core.broker.transaction.TransactionRequest.Acks;
+import io.mq.core.broker.transaction.TransactionRequest.Publish;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.LeaseCommand;
@@ -15,6 +24,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.Token;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,16 +40,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static io.mq.core.broker.transaction.SimulatedShards.CLOCK;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mq.batch.Record;
-import io.mq.core.backlog.Item;
-import io.mq.core.backlog.Status;
-import io.mq.core.broker.transaction.SimulatedShards.Node;
-import io.mq.core.broker.transaction.TransactionRequest.Acks;
-import io.mq.core.broker.transaction.TransactionRequest.Publish;
-import io.mq.core.queue.Token;
 
 /** Checks that transactions across shards stay atomic, and that no response lies, whatever fails in between. */
 class CommitProtocolTest {
@@ -58,7 +58,8 @@ class CommitProtocolTest {
                 var receipt = node.transactions.transact(USER, toPartitions(partition + 1, partition));
 
                 assertThat(cluster.deliver(Integer.MAX_VALUE)).isOne();
-                assertThat(receipt.join().stored()).containsExactly(new TransactionReceipt.Stored(0, partition, 0, Optional.empty()));
+                assertThat(receipt.join().stored())
+                        .containsExactly(new TransactionReceipt.Stored(0, partition, 0, Optional.empty()));
             }
         }
     }
@@ -88,12 +89,21 @@ class CommitProtocolTest {
             }
         });
         if (Seeds.areMany()) {
-            assertThat(seen).contains("duplicate", "COMMITTED", "ROLLED_BACK", "HEURISTIC_COMMIT", "LEASE_LOST", "TRANSACTION_ROLLED_BACK");
+            assertThat(seen)
+                    .contains(
+                            "duplicate",
+                            "COMMITTED",
+                            "ROLLED_BACK",
+                            "HEURISTIC_COMMIT",
+                            "LEASE_LOST",
+                            "TRANSACTION_ROLLED_BACK");
         }
     }
 
     private static TransactionRequest toPartitions(long sequence, int... partitions) {
-        List<Publish> publishes = IntStream.of(partitions).mapToObj(partition -> publish(OptionalInt.of(partition), ShardDataFixture.record("x"))).toList();
+        List<Publish> publishes = IntStream.of(partitions)
+                .mapToObj(partition -> publish(OptionalInt.of(partition), ShardDataFixture.record("x")))
+                .toList();
         return new TransactionRequest(Optional.of(new RequestId(1, sequence)), publishes, List.of(), List.of());
     }
 
@@ -108,7 +118,9 @@ class CommitProtocolTest {
     private static void recover(SimulatedShards cluster, Node node) {
         letParticipantsTimeOut(node);
         cluster.deliver(Integer.MAX_VALUE);
-        assertThat(cluster.shards).allSatisfy(shard -> assertThat(shard.data().state().transactions().all()).isEmpty());
+        assertThat(cluster.shards)
+                .allSatisfy(shard ->
+                        assertThat(shard.data().state().transactions().all()).isEmpty());
     }
 
     /** Two clients run transfers through two nodes. They retry and abort at any time, without awaiting a response. */
@@ -126,17 +138,32 @@ class CommitProtocolTest {
             this.seen = seen;
             this.in = cluster.create("in", 3);
             cluster.create("out", 2);
-            GroupSettings queue = new GroupSettings(GroupRecord.Kind.QUEUE, "", Duration.ofHours(1), 10, RetryPolicy.DEFAULTS);
+            GroupSettings queue =
+                    new GroupSettings(GroupRecord.Kind.QUEUE, "", Duration.ofHours(1), 10, RetryPolicy.DEFAULTS);
             cluster.apply(0, new ConfigureGroupCommand(GROUP, Optional.empty(), queue, CLOCK.millis()));
             IntStream.range(0, 3).forEach(partition -> fillAndLease(in.shardOf(partition), in.partition(partition)));
         }
 
         private void fillAndLease(int shard, PartitionId partition) {
-            cluster.apply(shard, new AppendCommand(partition, ShardDataFixture.batch(Collections.nCopies(TRANSFERS, "x"), CLOCK.instant())));
-            cluster.apply(shard, new SeekCommand(GROUP, CLOCK.instant(), List.of(new SeekCommand.Target(partition, 0))));
-            var arrivals = IntStream.range(0, TRANSFERS).mapToObj(offset -> new LeaseCommand.Arrival(offset, 0, 1, CLOCK.millis(), 0)).toList();
-            var demand = new LeaseCommand.LeaseDemand(new LeaseCommand.Lease(LEASE, 1, "worker", 60_000), TRANSFERS, 1 << 20, 0, true, false);
-            cluster.apply(shard, new LeaseCommand(new QueueId(GROUP, partition), CLOCK.millis(), RetryPolicy.DEFAULTS, new LeaseCommand.Admission(0, TRANSFERS, arrivals), List.of(demand)));
+            cluster.apply(
+                    shard,
+                    new AppendCommand(
+                            partition, ShardDataFixture.batch(Collections.nCopies(TRANSFERS, "x"), CLOCK.instant())));
+            cluster.apply(
+                    shard, new SeekCommand(GROUP, CLOCK.instant(), List.of(new SeekCommand.Target(partition, 0))));
+            var arrivals = IntStream.range(0, TRANSFERS)
+                    .mapToObj(offset -> new LeaseCommand.Arrival(offset, 0, 1, CLOCK.millis(), 0))
+                    .toList();
+            var demand = new LeaseCommand.LeaseDemand(
+                    new LeaseCommand.Lease(LEASE, 1, "worker", 60_000), TRANSFERS, 1 << 20, 0, true, false);
+            cluster.apply(
+                    shard,
+                    new LeaseCommand(
+                            new QueueId(GROUP, partition),
+                            CLOCK.millis(),
+                            RetryPolicy.DEFAULTS,
+                            new LeaseCommand.Admission(0, TRANSFERS, arrivals),
+                            List.of(demand)));
         }
 
         void run() {
@@ -191,9 +218,14 @@ class CommitProtocolTest {
             final String xid = Integer.toString(number);
             final boolean isXa = random.nextInt(3) == 0;
             final boolean isToCommit = random.nextInt(4) > 0;
-            final List<String> payloads = IntStream.rangeClosed(0, random.nextInt(3)).mapToObj(i -> number + "-" + i).toList();
-            final List<Token> tokens = IntStream.range(0, 3).filter(partition -> random.nextInt(3) == 0)
-                    .mapToObj(partition -> new Token(in.partition(partition), number, random.nextInt(15) == 0 ? LEASE + 1 : LEASE)).toList();
+            final List<String> payloads = IntStream.rangeClosed(0, random.nextInt(3))
+                    .mapToObj(i -> number + "-" + i)
+                    .toList();
+            final List<Token> tokens = IntStream.range(0, 3)
+                    .filter(partition -> random.nextInt(3) == 0)
+                    .mapToObj(partition ->
+                            new Token(in.partition(partition), number, random.nextInt(15) == 0 ? LEASE + 1 : LEASE))
+                    .toList();
             final TransactionRequest request;
 
             /** What the responses have said: true for committed, false for rolled back. */
@@ -206,7 +238,10 @@ class CommitProtocolTest {
                 request = new TransactionRequest(
                         Optional.of(new RequestId(transactor, number + 1L)).filter(id -> random.nextInt(8) > 0),
                         payloads.stream().map(this::pinnedKeyedOrRoundRobin).toList(),
-                        List.of(new Acks("in", GROUP, tokens.stream().map(Token::toString).toList())),
+                        List.of(new Acks(
+                                "in",
+                                GROUP,
+                                tokens.stream().map(Token::toString).toList())),
                         List.of());
             }
 
@@ -214,7 +249,10 @@ class CommitProtocolTest {
                 Record plain = ShardDataFixture.record(payload);
                 return switch (random.nextInt(3)) {
                     case 0 -> publish(OptionalInt.of(random.nextInt(2)), plain);
-                    case 1 -> publish(OptionalInt.empty(), new Record(Optional.of(plain.payload()), plain.payload(), List.of()));
+                    case 1 ->
+                        publish(
+                                OptionalInt.empty(),
+                                new Record(Optional.of(plain.payload()), plain.payload(), List.of()));
                     default -> publish(OptionalInt.empty(), plain);
                 };
             }
@@ -226,7 +264,8 @@ class CommitProtocolTest {
             void act(TransactionOperations node) {
                 if (isPrepared) {
                     boolean isForced = random.nextInt(5) == 0;
-                    watch(node.prepared().decide(xid, isForced ? random.nextBoolean() : isToCommit, isForced, owner -> {}));
+                    watch(node.prepared()
+                            .decide(xid, isForced ? random.nextBoolean() : isToCommit, isForced, owner -> {}));
                 } else if (isSent && random.nextInt(4) == 0) {
                     watch(node.abort(USER, request.id().orElseThrow()));
                 } else if (isXa) {
@@ -242,7 +281,8 @@ class CommitProtocolTest {
 
             private void watch(CompletableFuture<TransactionState> response) {
                 var unused = response.thenAccept(this::learn).exceptionally(failure -> {
-                    Reason reason = Failures.toBrokerException(failure, "transfer").reason();
+                    Reason reason =
+                            Failures.toBrokerException(failure, "transfer").reason();
                     seen.add(reason.name());
                     switch (reason) {
                         case TRANSACTION_ROLLED_BACK, LEASE_LOST -> claims.add(false);
@@ -267,12 +307,20 @@ class CommitProtocolTest {
                 Set<Boolean> evidence = new HashSet<>(claims);
                 payloads.forEach(payload -> evidence.add(stored.contains(payload)));
                 for (Token token : tokens) {
-                    Optional<Status> status = cluster.shards.get(in.shardOf(token.partition().partition())).data().state().backlogs()
-                            .find(new QueueId(GROUP, token.partition())).flatMap(backlog -> backlog.find(number)).map(Item::status);
+                    Optional<Status> status = cluster.shards
+                            .get(in.shardOf(token.partition().partition()))
+                            .data()
+                            .state()
+                            .backlogs()
+                            .find(new QueueId(GROUP, token.partition()))
+                            .flatMap(backlog -> backlog.find(number))
+                            .map(Item::status);
                     assertThat(status).isNotEqualTo(Optional.of(Status.PREPARED));
                     evidence.add(status.isEmpty());
                 }
-                assertThat(evidence).as("outcomes of transfer %d in its responses %s, messages and acks", number, claims).hasSize(1);
+                assertThat(evidence)
+                        .as("outcomes of transfer %d in its responses %s, messages and acks", number, claims)
+                        .hasSize(1);
             }
         }
     }

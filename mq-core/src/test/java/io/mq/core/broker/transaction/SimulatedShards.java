@@ -4,6 +4,9 @@ import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.publish.Appender;
+import io.mq.core.broker.publish.BatchPublisher;
+import io.mq.core.broker.publish.Durability;
+import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.Barriers;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Limits;
@@ -30,6 +33,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.StateMemory;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import io.mq.core.broker.publish.BatchPublisher;
-import io.mq.core.broker.publish.Durability;
-import io.mq.core.broker.publish.Publisher;
-import java.lang.reflect.Proxy;
 
 /**
  * Three real shards behind a simulated network. Commands wait in the network until the test delivers them, in any
@@ -55,7 +55,8 @@ final class SimulatedShards implements AutoCloseable {
 
     private static final Limits LIMITS = Limits.from(Configuration.read(Set.of(), key -> Optional.empty()));
 
-    final List<ShardDataFixture> shards = IntStream.range(0, 3).mapToObj(ShardDataFixture::ofShard).toList();
+    final List<ShardDataFixture> shards =
+            IntStream.range(0, 3).mapToObj(ShardDataFixture::ofShard).toList();
 
     private final List<Call<?>> network = new ArrayList<>();
     private final Random random;
@@ -82,17 +83,41 @@ final class SimulatedShards implements AutoCloseable {
         boolean isAlive = true;
 
         private Node() {
-            Shards all = new Shards(IntStream.range(0, shards.size()).mapToObj(this::connect).toList(), false);
+            Shards all = new Shards(
+                    IntStream.range(0, shards.size()).mapToObj(this::connect).toList(), false);
             StateMemory memory = new StateMemory(all.state(), new MemoryAccount(Share.QUEUE_STATE, 1 << 20));
-            Appender appender = new Appender(all, memory, new BatchEncryptor(new Keyring(List.of(), random)), Durability.REPLICATED, new DiskSpace(null, 0, () -> false), new TrafficCounters(), BrokerListener.NONE, CLOCK, () -> 0);
-            TransactionPlanner planner = new TransactionPlanner(all, new Publisher(null, all, appender, LIMITS), new BatchPublisher(all, appender, LIMITS, CLOCK), appender, memory);
-            transactions = new TransactionOperations(all, planner, null, new CommitProtocol(all, appender, CLOCK, Supplier::get), Runnable::run, CLOCK, random);
+            Appender appender = new Appender(
+                    all,
+                    memory,
+                    new BatchEncryptor(new Keyring(List.of(), random)),
+                    Durability.REPLICATED,
+                    new DiskSpace(null, 0, () -> false),
+                    new TrafficCounters(),
+                    BrokerListener.NONE,
+                    CLOCK,
+                    () -> 0);
+            TransactionPlanner planner = new TransactionPlanner(
+                    all,
+                    new Publisher(null, all, appender, LIMITS),
+                    new BatchPublisher(all, appender, LIMITS, CLOCK),
+                    appender,
+                    memory);
+            transactions = new TransactionOperations(
+                    all,
+                    planner,
+                    null,
+                    new CommitProtocol(all, appender, CLOCK, Supplier::get),
+                    Runnable::run,
+                    CLOCK,
+                    random);
         }
 
         @SuppressWarnings("unchecked") // Transactions call only submit(Command) and view(Function).
         private Shard connect(int number) {
             ShardData data = shards.get(number).data();
-            Journal remote = (Journal) Proxy.newProxyInstance(Journal.class.getClassLoader(), new Class<?>[] {Journal.class},
+            Journal remote = (Journal) Proxy.newProxyInstance(
+                    Journal.class.getClassLoader(),
+                    new Class<?>[] {Journal.class},
                     (proxy, method, arguments) -> arguments[0] instanceof Command<?> command
                             ? send(() -> data.journal().submit(command))
                             : send(() -> data.journal().view((Function<LogPosition, Object>) arguments[0])));
@@ -121,7 +146,11 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     Topic create(String name, int partitions) {
-        return propagate(apply(0, new CreateTopicCommand(name, partitions, TopicConfig.DEFAULTS, 1 << 16, CLOCK.instant(), shards.size())).topic());
+        return propagate(apply(
+                        0,
+                        new CreateTopicCommand(
+                                name, partitions, TopicConfig.DEFAULTS, 1 << 16, CLOCK.instant(), shards.size()))
+                .topic());
     }
 
     void addPartition(String name) {
