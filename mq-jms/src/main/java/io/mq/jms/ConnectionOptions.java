@@ -138,9 +138,27 @@ public abstract class ConnectionOptions implements Serializable {
         return options.number(Option.PREFETCH);
     }
 
-    /** Sets how many messages a consumer may buffer. Default: 100. */
+    /** Sets how many messages a consumer may buffer, or 0 to fetch each one on demand. Default: 100. */
     public void setPrefetch(int prefetch) {
         set(Option.PREFETCH, String.valueOf(prefetch));
+    }
+
+    public int getRedeliveryDelayMillis() {
+        return options.number(Option.REDELIVERY_DELAY_MILLIS);
+    }
+
+    /** Sets how long a message waits after a rollback or recovery. Default: 0. */
+    public void setRedeliveryDelayMillis(int millis) {
+        set(Option.REDELIVERY_DELAY_MILLIS, String.valueOf(millis));
+    }
+
+    public int getTransactionBytesMax() {
+        return options.number(Option.TRANSACTION_BYTES_MAX);
+    }
+
+    /** Sets the size limit of a transaction, which should be the broker's limit for a message. Default: 8 MiB. */
+    public void setTransactionBytesMax(int bytes) {
+        set(Option.TRANSACTION_BYTES_MAX, String.valueOf(bytes));
     }
 
     public boolean isAutoCreate() {
@@ -183,18 +201,9 @@ public abstract class ConnectionOptions implements Serializable {
         return options.number(Option.REQUEST_TIMEOUT_MILLIS);
     }
 
-    /** Sets the timeout for connecting, and for requests such as creating a consumer. Default: 10,000. */
+    /** Sets the timeout for connecting, and for requests such as creating a consumer. Sends, acknowledgements and commits are retried for about three times as long. Default: 10,000. */
     public void setRequestTimeoutMillis(int requestTimeoutMillis) {
         set(Option.REQUEST_TIMEOUT_MILLIS, String.valueOf(requestTimeoutMillis));
-    }
-
-    public int getSendTimeoutMillis() {
-        return options.number(Option.SEND_TIMEOUT_MILLIS);
-    }
-
-    /** Sets how long a send or an acknowledgement is retried, for example during a failover. Default: 120,000. */
-    public void setSendTimeoutMillis(int sendTimeoutMillis) {
-        set(Option.SEND_TIMEOUT_MILLIS, String.valueOf(sendTimeoutMillis));
     }
 
     public int getIdleTimeoutMillis() {

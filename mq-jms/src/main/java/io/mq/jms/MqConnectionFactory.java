@@ -1,6 +1,10 @@
 package io.mq.jms;
 
 import io.mq.jms.internal.client.Options;
+import io.mq.jms.internal.connection.MqConnection;
+import io.mq.jms.internal.context.MqContext;
+import io.mq.jms.internal.context.Unchecked;
+import io.mq.jms.internal.session.Domain;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -42,7 +46,7 @@ public class MqConnectionFactory extends ConnectionOptions implements QueueConne
 
     @Override
     public Connection createConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqConnection.open(options().withUser(user, password), Domain.BOTH);
     }
 
     @Override
@@ -52,7 +56,7 @@ public class MqConnectionFactory extends ConnectionOptions implements QueueConne
 
     @Override
     public QueueConnection createQueueConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqConnection.open(options().withUser(user, password), Domain.QUEUES);
     }
 
     @Override
@@ -62,7 +66,7 @@ public class MqConnectionFactory extends ConnectionOptions implements QueueConne
 
     @Override
     public TopicConnection createTopicConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqConnection.open(options().withUser(user, password), Domain.TOPICS);
     }
 
     @Override
@@ -82,10 +86,8 @@ public class MqConnectionFactory extends ConnectionOptions implements QueueConne
 
     @Override
     public JMSContext createContext(String user, String password, int sessionMode) {
-        return todo();
+        return new MqContext(Unchecked.call(() -> createConnection(user, password)), sessionMode);
     }
 
-    private static <T> T todo() {
-        throw new UnsupportedOperationException();
-    }
+    
 }

@@ -1,5 +1,9 @@
 package io.mq.jms;
 
+import io.mq.jms.internal.connection.MqXaConnection;
+import io.mq.jms.internal.context.MqXaContext;
+import io.mq.jms.internal.context.Unchecked;
+import io.mq.jms.internal.session.Domain;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XAJMSContext;
@@ -31,7 +35,7 @@ public class MqXAConnectionFactory extends MqConnectionFactory
 
     @Override
     public XAConnection createXAConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqXaConnection.openXa(options().withUser(user, password), Domain.BOTH);
     }
 
     @Override
@@ -41,7 +45,7 @@ public class MqXAConnectionFactory extends MqConnectionFactory
 
     @Override
     public XAQueueConnection createXAQueueConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqXaConnection.openXa(options().withUser(user, password), Domain.QUEUES);
     }
 
     @Override
@@ -51,7 +55,7 @@ public class MqXAConnectionFactory extends MqConnectionFactory
 
     @Override
     public XATopicConnection createXATopicConnection(String user, String password) throws JMSException {
-        return todo();
+        return MqXaConnection.openXa(options().withUser(user, password), Domain.TOPICS);
     }
 
     @Override
@@ -61,10 +65,8 @@ public class MqXAConnectionFactory extends MqConnectionFactory
 
     @Override
     public XAJMSContext createXAContext(String user, String password) {
-        return todo();
+        return new MqXaContext(Unchecked.call(() -> createXAConnection(user, password)));
     }
 
-    private static <T> T todo() {
-        throw new UnsupportedOperationException();
-    }
+    
 }

@@ -15,13 +15,14 @@ public enum Option {
     KEY_FILE("keyFile"),
     ALLOW_PLAIN_TEXT_SIGN_IN("allowPlainTextSignIn", false),
     CLIENT_ID("clientId"),
-    PREFETCH("prefetch", 100, 1, 100_000),
+    PREFETCH("prefetch", 100, 0, 100_000),
+    REDELIVERY_DELAY_MILLIS("redeliveryDelayMillis", 0, 0, Integer.MAX_VALUE),
+    TRANSACTION_BYTES_MAX("transactionBytesMax", 8 << 20, 1 << 10, 128 << 20),
     AUTO_CREATE("autoCreate", true),
     MAX_ATTEMPTS("maxAttempts", 10, 1, 10_000),
     ALLOWED_CLASSES("allowedClasses"),
     LAZY_CONNECT("lazyConnect", false),
     REQUEST_TIMEOUT_MILLIS("requestTimeoutMillis", 10_000, 1, Integer.MAX_VALUE),
-    SEND_TIMEOUT_MILLIS("sendTimeoutMillis", 120_000, 1, Integer.MAX_VALUE),
     IDLE_TIMEOUT_MILLIS("idleTimeoutMillis", 10_000, 0, Integer.MAX_VALUE);
 
     private final String key;

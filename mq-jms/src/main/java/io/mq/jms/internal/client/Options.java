@@ -87,6 +87,11 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
         return Duration.ofMillis(number(option));
     }
 
+    /** Returns how long sends and acknowledgements are retried, which matches the client's time for a commit. */
+    public Duration retryTimeout() {
+        return millis(Option.REQUEST_TIMEOUT_MILLIS).multipliedBy(3);
+    }
+
     /** Leaves out the values, which may be secret. */
     @Override
     public String toString() {

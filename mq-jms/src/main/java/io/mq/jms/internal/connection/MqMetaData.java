@@ -1,0 +1,53 @@
+package io.mq.jms.internal.connection;
+
+import jakarta.jms.ConnectionMetaData;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes this provider. */
+final class MqMetaData implements ConnectionMetaData {
+    /** The version in the jar's manifest, which is absent if the classes are not in their own jar. */
+    private static final String VERSION = Optional.ofNullable(MqMetaData.class.getPackage().getImplementationVersion()).filter(version -> version.matches("\\d+\\.\\d+.*")).orElse("0.0");
+
+    @Override
+    public String getJMSVersion() {
+        return "3.1";
+    }
+
+    @Override
+    public int getJMSMajorVersion() {
+        return 3;
+    }
+
+    @Override
+    public int getJMSMinorVersion() {
+        return 1;
+    }
+
+    @Override
+    public String getJMSProviderName() {
+        return "mq";
+    }
+
+    @Override
+    public String getProviderVersion() {
+        return VERSION;
+    }
+
+    @Override
+    public int getProviderMajorVersion() {
+        return Integer.parseInt(VERSION.split("\\D", -1)[0]);
+    }
+
+    @Override
+    public int getProviderMinorVersion() {
+        return Integer.parseInt(VERSION.split("\\D", -1)[1]);
+    }
+
+    @Override
+    public Enumeration<String> getJMSXPropertyNames() {
+        return Collections.enumeration(List.of("JMSXDeliveryCount", "JMSXGroupID", "JMSXGroupSeq"));
+    }
+}

@@ -1,0 +1,2 @@
+/** Connections: their life cycle, client id and exception listener. */
+package io.mq.jms.internal.connection;

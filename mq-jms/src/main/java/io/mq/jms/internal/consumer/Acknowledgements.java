@@ -1,0 +1,116 @@
+package io.mq.jms.internal.consumer;
+
+import io.mq.client.LeasedMessage;
+import io.mq.client.MqException;
+import io.mq.client.QueueReceiver;
+import io.mq.client.Transaction;
+import io.mq.jms.internal.client.JmsErrors;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Applies a session's transaction or acknowledgement mode to the messages that it delivers. Thread-safe. */
+public final class Acknowledgements {
+    private static final Logger LOG = System.getLogger(Acknowledgements.class.getName());
+
+    private final int mode;
+    private final Supplier<Optional<Transaction>> transaction;
+    private final Duration timeout;
+    private Map<QueueReceiver, List<LeasedMessage>> unacknowledged = new HashMap<>();
+    private volatile CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
+    private volatile boolean isClosed;
+
+    /** The mode applies while there is no transaction. */
+    public Acknowledgements(int mode, Supplier<Optional<Transaction>> transaction, Duration timeout) {
+        this.mode = mode;
+        this.transaction = transaction;
+        this.timeout = timeout;
+    }
+
+    boolean isAutomatic() {
+        return mode != Session.CLIENT_ACKNOWLEDGE && mode != Session.SESSION_TRANSACTED && transaction.get().isEmpty();
+    }
+
+    /**
+     * Returns what the next delivery must wait for. With {@code AUTO_ACKNOWLEDGE} that is the previous acknowledgement,
+     * so that a crash repeats at most one consumed message.
+     */
+    CompletableFuture<?> previous() {
+        return previous;
+    }
+
+    /** Records a message before the application sees it. */
+    void delivering(QueueReceiver receiver, LeasedMessage message) {
+        Optional<Transaction> current = transaction.get();
+        if (current.isPresent()) {
+            current.get().ack(message);
+            return;
+        }
+        synchronized (this) {
+            unacknowledged.computeIfAbsent(receiver, key -> new ArrayList<>()).add(message);
+        }
+    }
+
+    /** Ends a delivery, which has failed if the listener threw an exception. */
+    void delivered(boolean hasSucceeded) {
+        if (mode == Session.CLIENT_ACKNOWLEDGE || mode == Session.SESSION_TRANSACTED) {
+            return;
+        }
+        if (!hasSucceeded) {
+            recover();
+            return;
+        }
+        takeAll().forEach((receiver, messages) -> {
+            CompletableFuture<?> stored = receiver.ackAsync(messages).exceptionally(failure -> {
+                LOG.log(Level.WARNING, "{0} may be redelivered: {1}", messages, failure.getMessage());
+                return null;
+            });
+            if (mode == Session.AUTO_ACKNOWLEDGE) {
+                previous = stored;
+            }
+        });
+    }
+
+    /** Implements {@link Message#acknowledge}. */
+    public void acknowledge() throws JMSException {
+        if (isClosed) {
+            throw JmsErrors.closed("session");
+        }
+        if (mode != Session.CLIENT_ACKNOWLEDGE) {
+            return;
+        }
+        try {
+            CompletableFuture.allOf(takeAll().entrySet().stream().map(held -> held.getKey().ackAsync(held.getValue())).toArray(CompletableFuture<?>[]::new)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException | MqException e) {
+            throw JmsErrors.of(e);
+        }
+    }
+
+    public void recover() {
+        takeAll().forEach(QueueReceiver::redeliver);
+    }
+
+    private synchronized Map<QueueReceiver, List<LeasedMessage>> takeAll() {
+        var taken = unacknowledged;
+        unacknowledged = new HashMap<>();
+        return taken;
+    }
+
+    public void close() {
+        isClosed = true;
+        recover();
+    }
+}

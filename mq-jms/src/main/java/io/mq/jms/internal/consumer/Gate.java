@@ -1,0 +1,94 @@
+package io.mq.jms.internal.consumer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Admits a session's deliveries while its connection is started, and lets {@code stop} and {@code close} wait for those
+ * in progress. Thread-safe. The client's event loop calls {@link #signal}, so nothing may block while it holds the lock.
+ */
+final class Gate {
+    private volatile boolean isStarted;
+    private volatile long signals;
+
+    /** The consumers that are in a receive call. */
+    private final List<MqConsumer> receiving = new ArrayList<>();
+
+    /** The consumer whose listener is running, or null. */
+    private MqConsumer listening;
+
+    boolean isStarted() {
+        return isStarted;
+    }
+
+    synchronized void setStarted(boolean started) {
+        isStarted = started;
+        signal();
+    }
+
+    long signals() {
+        return signals;
+    }
+
+    /** Makes all waiting threads check their conditions again. */
+    synchronized void signal() {
+        signals++;
+        notifyAll();
+    }
+
+    synchronized void enterReceive(MqConsumer consumer) {
+        receiving.add(consumer);
+    }
+
+    synchronized void exitReceive(MqConsumer consumer) {
+        receiving.remove(consumer);
+        notifyAll();
+    }
+
+    synchronized boolean tryEnterListener(MqConsumer consumer) {
+        listening = isStarted && !consumer.isClosing() ? consumer : null;
+        return listening != null;
+    }
+
+    synchronized void exitListener() {
+        listening = null;
+        notifyAll();
+    }
+
+    void awaitListener() {
+        awaitUninterruptibly(() -> listening == null || isStarted);
+    }
+
+    void awaitIdle(MqConsumer consumer) {
+        awaitUninterruptibly(() -> listening != consumer && !receiving.contains(consumer));
+    }
+
+    /** Returns whether the condition became true in time. */
+    synchronized boolean await(BooleanSupplier condition, long nanos) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            long left = nanos - (System.nanoTime() - start);
+            if (left <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return true;
+    }
+
+    synchronized void awaitUninterruptibly(BooleanSupplier condition) {
+        boolean isInterrupted = false;
+        while (!condition.getAsBoolean()) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.mq.jms.internal.consumer;
+
+import io.mq.client.LeasedMessage;
+import io.mq.client.MessagePlace;
+import io.mq.client.SettleException;
+import io.mq.jms.internal.destination.Source;
+import io.mq.jms.internal.message.Acknowledger;
+import io.mq.jms.internal.message.MessageDecoder;
+import io.mq.jms.internal.message.MqMessage;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/** Takes a consumer's messages from its receiver, decodes them, and skips those that have expired. */
+final class Inbox {
+    /** A message with its lease. */
+    record Delivery(LeasedMessage leased, MqMessage message) {}
+
+    /** More than the broker reads ahead, so a returned message comes back before it is forgotten. */
+    private static final int RETURNED_MAX = 10_000;
+
+    private final Source source;
+    private final MessageDecoder decoder;
+    private final Acknowledger acknowledger;
+
+    /** The messages that were returned as expired, oldest first. */
+    private final Set<MessagePlace> returned = new LinkedHashSet<>();
+
+    private final AtomicReference<LeasedMessage> putBack = new AtomicReference<>();
+
+    Inbox(Source source, MessageDecoder decoder, Acknowledger acknowledger) {
+        this.source = source;
+        this.decoder = decoder;
+        this.acknowledger = acknowledger;
+    }
+
+    /** Returns the next message, or null if {@code poll} gives none. */
+    Delivery next(Supplier<Optional<LeasedMessage>> poll) {
+        while (true) {
+            LeasedMessage leased = Optional.ofNullable(putBack.getAndSet(null)).or(poll).orElse(null);
+            if (leased == null) {
+                return null;
+            }
+            MqMessage message = decoder.decode(leased, source.destination());
+            long expiration = message.getJMSExpiration();
+            if (expiration == 0 || expiration > System.currentTimeMillis() || !tryReturnExpired(leased)) {
+                message.setAcknowledger(acknowledger);
+                return new Delivery(leased, message);
+            }
+        }
+    }
+
+    /**
+     * Leaves the decision to the broker, since an ack could lose the message: dead letters and redriven messages do not
+     * expire, and this machine's clock may be ahead. A message that the broker sends again is delivered.
+     */
+    private synchronized boolean tryReturnExpired(LeasedMessage leased) {
+        if (leased.header("mq.dead.group").isPresent() || !returned.add(leased.place())) {
+            return false;
+        }
+        if (returned.size() > RETURNED_MAX) {
+            returned.remove(returned.iterator().next());
+        }
+        release(leased);
+        return true;
+    }
+
+    /** Makes a message the next one again. */
+    void putBack(Delivery delivery) {
+        release(putBack.getAndSet(delivery.leased()));
+    }
+
+    /** Returns all undelivered messages to the broker. */
+    void releaseAll() {
+        source.receiver().releasePrefetched();
+        release(putBack.getAndSet(null));
+    }
+
+    private void release(LeasedMessage leased) {
+        if (leased != null) {
+            var unused = source.receiver().settle(List.of(leased), SettleException.release());
+        }
+    }
+}

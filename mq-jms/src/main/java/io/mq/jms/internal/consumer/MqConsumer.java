@@ -1,0 +1,304 @@
+package io.mq.jms.internal.consumer;
+
+import io.mq.client.MqException;
+import io.mq.jms.internal.client.JmsErrors;
+import io.mq.jms.internal.consumer.Inbox.Delivery;
+import io.mq.jms.internal.destination.Source;
+import io.mq.jms.internal.spi.ConsumerExtras;
+import jakarta.jms.IllegalStateException;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
+import jakarta.jms.MessageListener;
+import jakarta.jms.Queue;
+import jakarta.jms.QueueReceiver;
+import jakarta.jms.Topic;
+import jakarta.jms.TopicSubscriber;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** A consumer of a queue or subscription. A receive call waits in the caller's thread, with no thread in between. */
+public final class MqConsumer implements QueueReceiver, TopicSubscriber, ConsumerExtras {
+    private static final Logger LOG = System.getLogger(MqConsumer.class.getName());
+
+    private static final long NO_WAIT = -1;
+
+    /** Decades, and still safe to add to {@link System#nanoTime}. */
+    private static final long FOREVER_NANOS = Long.MAX_VALUE / 4;
+
+    /** Even a shorter receive waits this long for the previous acknowledgement, or a slow disk would hide messages. */
+    private static final Duration ACKNOWLEDGEMENT_WAIT = Duration.ofSeconds(2);
+
+    private final Consumers session;
+    private final Gate gate;
+    private final Acknowledgements acknowledgements;
+    private final Source source;
+    private final Inbox inbox;
+    private final String selector;
+    private final boolean noLocal;
+    private volatile MessageListener listener;
+
+    /** Set when deliveries end. A listener that is still running may use the consumer until it is closed. */
+    private volatile boolean isClosing;
+
+    private volatile boolean isClosed;
+
+    private interface Handover<T> {
+        T apply(Delivery delivery) throws JMSException;
+    }
+
+    MqConsumer(Consumers session, Source source, String selector, boolean noLocal) {
+        this.session = session;
+        this.source = source;
+        this.selector = selector;
+        this.noLocal = noLocal;
+        gate = session.gate;
+        acknowledgements = session.acknowledgements;
+        inbox = new Inbox(source, session.scope.decoder(), acknowledgements::acknowledge);
+    }
+
+    @Override
+    public Message receive() throws JMSException {
+        return receive(0);
+    }
+
+    @Override
+    public Message receive(long timeoutMillis) throws JMSException {
+        return handOver(timeoutMillis, this::consume);
+    }
+
+    @Override
+    public Message receiveNoWait() throws JMSException {
+        return receive(NO_WAIT);
+    }
+
+    @Override
+    public <T> T receiveBody(Class<T> type, long timeoutMillis) throws JMSException {
+        if (!acknowledgements.isAutomatic()) {
+            Message message = receive(timeoutMillis);
+            return message == null ? null : bodyOf(message, type);
+        }
+        return handOver(timeoutMillis, delivery -> {
+            T body = bodyOf(delivery.message(), type);
+            consume(delivery);
+            return body;
+        });
+    }
+
+    private static <T> T bodyOf(Message message, Class<T> type) throws JMSException {
+        T body = message.getBody(type);
+        if (body == null) {
+            throw new MessageFormatException("the message has no body; use receive() instead of receiveBody()");
+        }
+        return body;
+    }
+
+    @Override
+    public Pending take(long timeoutMillis) throws JMSException {
+        return handOver(timeoutMillis, Taken::new);
+    }
+
+    private final class Taken implements Pending {
+        private final Delivery delivery;
+        private boolean isDecided;
+
+        Taken(Delivery delivery) {
+            this.delivery = delivery;
+        }
+
+        @Override
+        public Message message() {
+            return delivery.message();
+        }
+
+        @Override
+        public void consume() throws JMSException {
+            try {
+                JmsErrors.run(() -> MqConsumer.this.consume(delivery));
+                isDecided = true;
+            } finally {
+                release();
+            }
+        }
+
+        @Override
+        public void release() {
+            if (!isDecided) {
+                isDecided = true;
+                giveBack(delivery);
+            }
+        }
+    }
+
+    private Message consume(Delivery delivery) {
+        acknowledgements.delivering(source.receiver(), delivery.leased());
+        acknowledgements.delivered(true);
+        return delivery.message();
+    }
+
+    private void giveBack(Delivery delivery) {
+        inbox.putBack(delivery);
+        inbox.releaseAll();
+    }
+
+    /** Waits for a message. If the handover fails, the message remains the next one. */
+    private <T> T handOver(long timeoutMillis, Handover<T> handover) throws JMSException {
+        if (getMessageListener() != null) {
+            throw new IllegalStateException("the consumer has a MessageListener; remove it before calling receive");
+        }
+        Delivery delivery = null;
+        gate.enterReceive(this);
+        try {
+            delivery = awaitDelivery(timeoutMillis);
+            T result = delivery == null ? null : handover.apply(delivery);
+            delivery = null;
+            return result;
+        } catch (InterruptedException | MqException | java.lang.IllegalStateException e) {
+            throw JmsErrors.of(e);
+        } finally {
+            if (delivery != null) {
+                inbox.putBack(delivery);
+            }
+            gate.exitReceive(this);
+        }
+    }
+
+    private Delivery awaitDelivery(long timeoutMillis) throws InterruptedException {
+        long nanos = timeoutMillis == 0 ? FOREVER_NANOS : Math.min(FOREVER_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMillis)));
+        long deadline = System.nanoTime() + nanos;
+        if (!gate.await(session.previousAcknowledgedOr(this::isClosing), Math.max(nanos, ACKNOWLEDGEMENT_WAIT.toNanos()))) {
+            return null;
+        }
+        while (gate.await(() -> isClosing || mayReceive(), deadline - System.nanoTime()) && !isClosing) {
+            Delivery delivery = inbox.next(() -> source.receiver().poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
+            if (delivery == null && Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (delivery == null || mayReceive()) {
+                return delivery;
+            }
+            giveBack(delivery);
+        }
+        return null;
+    }
+
+    /** A listener keeps the full services of its connection while {@code stop} or {@code close} waits for it. */
+    private boolean mayReceive() {
+        return gate.isStarted() || Consumers.isListenerOf(session.scope);
+    }
+
+    /** Passes one message to the listener, and returns false if there is none. Runs on the listener thread. */
+    boolean tryDispatch() {
+        MessageListener current = listener;
+        if (current == null || !gate.tryEnterListener(this)) {
+            return false;
+        }
+        Delivery delivery = null;
+        try {
+            delivery = inbox.next(source.receiver()::pollBuffered);
+            if (delivery != null) {
+                acknowledgements.delivering(source.receiver(), delivery.leased());
+                acknowledgements.delivered(tryCall(current, delivery));
+            }
+            return delivery != null;
+        } catch (MqException | java.lang.IllegalStateException e) {
+            // Without a message, the receiver has stopped, which its source has reported.
+            if (delivery != null) {
+                inbox.putBack(delivery);
+                session.scope.report(e);
+            }
+            return false;
+        } finally {
+            gate.exitListener();
+        }
+    }
+
+    private static boolean tryCall(MessageListener listener, Delivery delivery) {
+        try {
+            listener.onMessage(delivery.message());
+            return true;
+        } catch (Throwable e) { // Whatever a listener throws, the session's other listeners still need this thread.
+            LOG.log(Level.WARNING, "A MessageListener failed on " + delivery.leased(), e);
+            return false;
+        }
+    }
+
+    @Override
+    public void setMessageListener(MessageListener next) throws JMSException {
+        MessageListener previous = getMessageListener();
+        listener = next;
+        if (next != null) {
+            source.receiver().onAvailable(Runnable::run, gate::signal);
+            session.startListening();
+        } else if (previous != null) {
+            releasePrefetched();
+        }
+    }
+
+    @Override
+    public MessageListener getMessageListener() throws JMSException {
+        requireOpen();
+        return listener;
+    }
+
+    @Override
+    public String getMessageSelector() throws JMSException {
+        requireOpen();
+        return selector;
+    }
+
+    @Override
+    public Queue getQueue() throws JMSException {
+        requireOpen();
+        return (Queue) source.destination();
+    }
+
+    @Override
+    public Topic getTopic() throws JMSException {
+        requireOpen();
+        return (Topic) source.destination();
+    }
+
+    @Override
+    public boolean getNoLocal() throws JMSException {
+        requireOpen();
+        return noLocal;
+    }
+
+    private void requireOpen() throws JMSException {
+        if (isClosed) {
+            throw JmsErrors.closed("consumer");
+        }
+    }
+
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    void releasePrefetched() {
+        inbox.releaseAll();
+    }
+
+    /** Wakes a blocked receive call, and waits for it or for a running listener. */
+    void endDeliveries() {
+        if (!isClosing) {
+            isClosing = true;
+            gate.signal();
+            source.receiver().close();
+        }
+        if (!session.isListenerThread()) {
+            gate.awaitIdle(this);
+        }
+    }
+
+    @Override
+    public void close() {
+        endDeliveries();
+        isClosed = true;
+        inbox.releaseAll();
+        source.close();
+        var unused = source.receiver().ended().whenComplete((nothing, failure) -> session.remove(this));
+    }
+}

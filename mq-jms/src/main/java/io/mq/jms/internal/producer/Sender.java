@@ -1,0 +1,92 @@
+package io.mq.jms.internal.producer;
+
+import io.mq.client.Transaction;
+import io.mq.jms.MqDestination;
+import io.mq.jms.internal.client.JmsErrors;
+import io.mq.jms.internal.client.Publisher;
+import io.mq.jms.internal.destination.ConnectionScope;
+import io.mq.jms.internal.message.MessageEncoder;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.Destination;
+import jakarta.jms.IllegalStateException;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
+import jakarta.jms.Topic;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends the messages of one session's producers. */
+public final class Sender {
+    private final ConnectionScope scope;
+    private final Supplier<Optional<Transaction>> transaction;
+    private final Completions completions = new Completions();
+    private volatile boolean isClosed;
+
+    /** Creates a sender that adds each message to the session's current transaction, if there is one. */
+    public Sender(ConnectionScope scope, Supplier<Optional<Transaction>> transaction) {
+        this.scope = scope;
+        this.transaction = transaction;
+    }
+
+    /** Sends a message, and waits until it is stored if the listener is null. */
+    void send(Destination to, Message message, SendOptions options, CompletionListener listener) throws JMSException {
+        MqDestination destination = MqDestination.from(to);
+        if (message == null) {
+            throw new MessageFormatException("the message is null; create one with the session");
+        }
+        long now = System.currentTimeMillis();
+        options.stamp(message, to, now);
+        var encoded = encode(message, destination);
+        Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());
+        if (listener == null) {
+            scope.resolver().using(destination, topic -> JmsErrors.await(submit(topic, encoded, due, false)));
+        } else {
+            completions.add(scope.resolver().using(destination, topic -> submit(topic, encoded, due, true)), message, listener);
+        }
+    }
+
+    private io.mq.client.Message encode(Message message, MqDestination destination) throws JMSException {
+        var encoded = MessageEncoder.encode(message);
+        return destination instanceof Topic ? encoded.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : encoded;
+    }
+
+    private CompletableFuture<Void> submit(String topic, io.mq.client.Message message, Instant due, boolean isAsynchronous) throws JMSException {
+        Consumer<Transaction> add = due == null ? into -> into.send(topic, message) : into -> into.schedule(topic, message, due);
+        Publisher publisher = scope.shared().publisher();
+        return JmsErrors.call(() -> {
+            Optional<Transaction> current = transaction.get();
+            if (current.isPresent()) {
+                add.accept(current.get());
+                return CompletableFuture.completedFuture(null);
+            }
+            // Only a transaction can retry a delayed message without duplicating it.
+            return due == null ? publisher.send(topic, message, isAsynchronous) : publisher.commit(add);
+        });
+    }
+
+    /** Refuses an action that waits for the completion listeners if one of them is the caller. */
+    public void requireOutsideCallback(String action) throws JMSException {
+        if (completions.isCurrent()) {
+            throw new IllegalStateException("a CompletionListener must not " + action + "; use another thread");
+        }
+    }
+
+    /** Waits until the listeners of all asynchronous sends have returned. */
+    public void awaitCompletions(String action) throws JMSException {
+        requireOutsideCallback(action);
+        completions.awaitAll();
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    public void close() {
+        completions.close();
+        isClosed = true;
+    }
+}

@@ -1,0 +1,185 @@
+package io.mq.jms.internal.session;
+
+import io.mq.client.MqException;
+import io.mq.client.Transaction;
+import io.mq.jms.MqDestination;
+import io.mq.jms.internal.client.JmsErrors;
+import io.mq.jms.internal.consumer.Acknowledgements;
+import io.mq.jms.internal.consumer.Consumers;
+import io.mq.jms.internal.consumer.MqConsumer;
+import io.mq.jms.internal.destination.ConnectionScope;
+import io.mq.jms.internal.destination.Subscription;
+import io.mq.jms.internal.producer.MqProducer;
+import io.mq.jms.internal.producer.Sender;
+import io.mq.jms.internal.spi.SessionExtras;
+import jakarta.jms.Destination;
+import jakarta.jms.IllegalStateException;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.MessageListener;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A session's transaction and life cycle. It exists only in the client, so creating one needs no request. */
+public class MqSession extends SessionFactories implements SessionExtras {
+    private static final String NO_SESSION_LISTENER = "mq has no session listeners, which are optional; set the listener on a consumer, or use mq's resource adapter";
+
+    private final int mode;
+    private final Sender sender;
+    private final Acknowledgements acknowledgements;
+    private final Consumers consumers;
+    private final Consumer<MqSession> onClose;
+
+    /** Not the session itself, which an application may lock. */
+    private final Object localLock = new Object();
+
+    /** The local transaction, or null until it has work. */
+    private Transaction local;
+
+    private volatile boolean isClosed;
+
+    public MqSession(ConnectionScope scope, Domain domain, int mode, Consumer<MqSession> onClose) {
+        super(scope, domain);
+        this.mode = mode;
+        this.onClose = onClose;
+        sender = new Sender(scope, this::transaction);
+        acknowledgements = new Acknowledgements(mode, this::transaction, scope.options().retryTimeout());
+        consumers = new Consumers(scope, acknowledgements);
+    }
+
+    /** Returns the transaction to which sends and deliveries belong now. */
+    Optional<Transaction> transaction() {
+        if (mode != SESSION_TRANSACTED) {
+            return Optional.empty();
+        }
+        synchronized (localLock) {
+            if (local == null) {
+                local = scope.shared().client().transaction(Duration.ZERO);
+            }
+            return Optional.of(local);
+        }
+    }
+
+    /** Fails after a concurrent close, so that a commit never reports success for work that was rolled back. */
+    private Optional<Transaction> takeLocal(String action) throws JMSException {
+        if (!getTransacted()) {
+            throw new IllegalStateException("the session is not transacted; create it with SESSION_TRANSACTED");
+        }
+        sender.awaitCompletions(action);
+        synchronized (localLock) {
+            requireOpen();
+            Optional<Transaction> taken = Optional.ofNullable(local);
+            local = null;
+            return taken;
+        }
+    }
+
+    @Override
+    public void commit() throws JMSException {
+        try {
+            takeLocal("commit its own session").ifPresent(Transaction::commit);
+        } catch (MqException e) {
+            // The cause may be a deleted destination, which the next attempt should create again.
+            scope.shared().known().clear();
+            throw JmsErrors.ofCommit(e);
+        }
+    }
+
+    @Override
+    public void rollback() throws JMSException {
+        takeLocal("roll back its own session").ifPresent(Transaction::rollback);
+    }
+
+    @Override
+    public void acknowledge() throws JMSException {
+        acknowledgements.acknowledge();
+    }
+
+    @Override
+    public void recover() throws JMSException {
+        requireOpen();
+        if (transaction().isPresent()) {
+            throw new IllegalStateException("a transacted session cannot recover; roll it back instead");
+        }
+        acknowledgements.recover();
+    }
+
+    @Override
+    MqProducer producer(Destination destination) throws JMSException {
+        requireOpen();
+        if (destination != null) {
+            scope.resolver().resolve(MqDestination.from(destination));
+        }
+        return new MqProducer(sender, destination);
+    }
+
+    @Override
+    MqConsumer consumer(Destination destination, String selector, Subscription subscription) throws JMSException {
+        requireOpen();
+        return consumers.create(destination, selector, subscription);
+    }
+
+    public Consumers consumers() {
+        return consumers;
+    }
+
+    public Sender sender() {
+        return sender;
+    }
+
+    @Override
+    public boolean getTransacted() throws JMSException {
+        return getAcknowledgeMode() == SESSION_TRANSACTED;
+    }
+
+    @Override
+    public int getAcknowledgeMode() throws JMSException {
+        requireOpen();
+        return mode;
+    }
+
+    @Override
+    public MessageListener getMessageListener() throws JMSException {
+        requireOpen();
+        return null;
+    }
+
+    @Override
+    public void setMessageListener(MessageListener listener) throws JMSException {
+        requireOpen();
+        if (listener != null) {
+            throw new JMSException(NO_SESSION_LISTENER);
+        }
+    }
+
+    @Override
+    public void run() {
+        throw new JMSRuntimeException(NO_SESSION_LISTENER);
+    }
+
+    @Override
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public void close() throws JMSException {
+        if (consumers.isListenerThread()) {
+            throw new IllegalStateException("a MessageListener must not close its own session; use another thread");
+        }
+        sender.requireOutsideCallback("close its own session");
+        consumers.endDeliveries();
+        sender.close();
+        synchronized (localLock) {
+            isClosed = true;
+            if (local != null) {
+                local.close();
+                local = null;
+            }
+        }
+        acknowledgements.close();
+        consumers.close();
+        onClose.accept(this);
+    }
+}

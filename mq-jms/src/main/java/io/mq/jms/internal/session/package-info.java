@@ -1,0 +1,2 @@
+/** Sessions, with their local and XA transactions. */
+package io.mq.jms.internal.session;
