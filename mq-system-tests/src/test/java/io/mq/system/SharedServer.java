@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>The node's log is {@code server.err} in a directory {@code target/shared-server…}.
  */
-final class SharedServer implements BeforeAllCallback, AfterAllCallback {
+public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
 
     static final int MESSAGE_BYTES_MAX = 100_000;
 
@@ -44,7 +44,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     private static ServerProcess process;
 
     /** Starts the node unless it is already running. */
-    static ServerProcess running() throws IOException {
+    public static ServerProcess running() throws IOException {
         if (process == null || !process.isAlive()) {
             launch();
         }
@@ -62,7 +62,7 @@ final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         return options;
     }
 
-    static int httpPort() {
+    public static int httpPort() {
         return httpPort;
     }
 
