@@ -27,17 +27,19 @@ public final class ConnectionRecord implements AutoCloseable {
 
     private final Connection connection;
     private final long id;
+private final int maxAttempts;
     private final KeepAliveStream stream;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private ConnectionRecord(Connection connection) {
+    private ConnectionRecord(Connection connection, int maxAttempts) {
         this.connection = connection;
         this.id = newId();
+this.maxAttempts = maxAttempts;
         this.stream = new KeepAliveStream(connection, id);
     }
 
-    static ConnectionRecord open(Connection connection) {
-        ConnectionRecord record = new ConnectionRecord(connection);
+    static ConnectionRecord open(Connection connection, int maxAttempts) {
+        ConnectionRecord record = new ConnectionRecord(connection, maxAttempts);
         try {
             Waiting.on(record.stream.start(), connection.deadline().multipliedBy(2), "open a connection record");
             return record;
@@ -83,7 +85,7 @@ public final class ConnectionRecord implements AutoCloseable {
      * Creates a non-durable subscription, with a group named {@code tmp.ID}. It receives the messages that are
      * published from now on.
      *
-     * @param selector a message selector in the strict dialect, or the empty string for all messages
+     * @param selector a Jakarta Messaging selector, or the empty string for all messages
      * @throws MqException {@code TOPIC_NOT_FOUND}, {@code INVALID_FIELD} for a bad selector, or {@code NOT_OWNER} for
      *     another connection's temporary topic
      */
@@ -117,7 +119,7 @@ public final class ConnectionRecord implements AutoCloseable {
     }
 
     private AcquireClaimRequest.Builder request(Kind kind) {
-        return AcquireClaimRequest.newBuilder().setConnectionId(id).setClaimId(newId()).setKind(kind);
+        return AcquireClaimRequest.newBuilder().setConnectionId(id).setClaimId(newId()).setKind(kind).setMaxAttempts(maxAttempts);
     }
 
     private Claim acquire(AcquireClaimRequest.Builder request) {

@@ -28,7 +28,12 @@ public final class Destinations {
      *     {@code delete_settled}. If false, a missing topic fails with {@code TOPIC_NOT_FOUND}.
      */
     public void ensureQueue(String name, boolean create) {
-        ensure(name, true, create);
+        ensureQueue(name, create, 0);
+}
+
+/** Like {@link #ensureQueue(String, boolean)}, with the delivery attempts of a new group; 0 for the default. */
+public void ensureQueue(String name, boolean create, int maxAttempts) {
+ensure(name, true, create, maxAttempts);
     }
 
     /**
@@ -38,14 +43,14 @@ public final class Destinations {
      *     missing topic fails with {@code TOPIC_NOT_FOUND}.
      */
     public void ensureTopic(String name, boolean create) {
-        ensure(name, false, create);
+        ensure(name, false, create, 0);
     }
 
-    private void ensure(String name, boolean isQueue, boolean create) {
+    private void ensure(String name, boolean isQueue, boolean create, int maxAttempts) {
         IdempotentCall.await(
                 connection,
                 MessageQueueServiceGrpc.getEnsureDestinationMethod(),
-                EnsureDestinationRequest.newBuilder().setName(name).setQueue(isQueue).setCreate(create).build());
+                EnsureDestinationRequest.newBuilder().setName(name).setQueue(isQueue).setCreate(create).setMaxAttempts(maxAttempts).build());
     }
 
     /**

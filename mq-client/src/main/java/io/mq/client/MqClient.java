@@ -201,8 +201,13 @@ public final class MqClient implements AutoCloseable {
      * @throws MqException if a limit is reached, or no server responds within the deadline
      */
     public ConnectionRecord connectionRecord() {
+        return connectionRecord(0);
+    }
+
+    /** Like {@link #connectionRecord()}, with the delivery attempts of the groups that it creates; 0 for the default. */
+    public ConnectionRecord connectionRecord(int maxAttempts) {
         requireOpen();
-        ConnectionRecord record = ConnectionRecord.open(connection);
+        ConnectionRecord record = ConnectionRecord.open(connection, maxAttempts);
         records.add(record);
         CompletableFuture<Void> unused = record.ended().whenComplete((nothing, failure) -> records.remove(record));
         return record;

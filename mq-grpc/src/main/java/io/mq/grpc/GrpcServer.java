@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import io.mq.grpc.service.ConnectionCalls;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -151,7 +152,7 @@ public final class GrpcServer implements Closeable {
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition basic = new TransactionCalls(auth, responses)
-                    .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService());
+                    .in(new ConnectionCalls(broker.connections(), auth, responses, longLived).in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
             ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses).in(basic)));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))

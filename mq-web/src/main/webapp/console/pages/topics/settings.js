@@ -24,6 +24,7 @@ const CONFIG = [
   { name: 'ttl', label: 'Time to live', hint: 'How long a message is delivered: 1h or forever.' },
   { name: 'messageBytesMax', label: 'Largest message', hint: 'Bytes of key, payload and headers.' },
   { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
+  { name: 'deleteSettled', label: 'Delete settled', options: YES_OR_NO, hint: 'Deletes messages that no group still needs.' },
   { name: 'validateCompressed', label: 'Validate compressed', options: YES_OR_NO, hint: 'Looks into each batch.' },
 ];
 

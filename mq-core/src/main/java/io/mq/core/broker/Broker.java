@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
@@ -70,6 +71,7 @@ public final class Broker implements Closeable {
     private final Groups groups;
     private final Consumers consumers;
     private final Queues queues;
+    private final Connections connections;
     private final TransactionOperations transactions;
     private final BrokerStatus status;
     private final AccessEntries accessEntries;
@@ -98,6 +100,7 @@ public final class Broker implements Closeable {
             Groups groups,
             Consumers consumers,
             Queues queues,
+            Connections connections,
             TransactionOperations transactions,
             BrokerStatus status,
             AccessEntries accessEntries,
@@ -121,6 +124,7 @@ public final class Broker implements Closeable {
         this.groups = groups;
         this.consumers = consumers;
         this.queues = queues;
+        this.connections = connections;
         this.transactions = transactions;
         this.status = status;
         this.accessEntries = accessEntries;
@@ -190,6 +194,10 @@ public final class Broker implements Closeable {
 
     public Queues queues() {
         return queues;
+    }
+
+    public Connections connections() {
+        return connections;
     }
 
     public TransactionOperations transactions() {
@@ -284,6 +292,7 @@ public final class Broker implements Closeable {
      */
     public void drain() {
         status.markClosing();
+        connections.drain();
         membership.ifPresent(NodeMembership::drain);
         reader.drain();
         searches.drain();

@@ -1,5 +1,9 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.connection.Connections;
+import io.mq.core.broker.connection.Destinations;
+import io.mq.core.broker.shard.TransactionMemory;
+import io.mq.core.state.ShardState;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
@@ -421,6 +425,8 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         maintenance.startOn(threads.maintenance());
+        Connections connections = new Connections(config.connections(), shards, levels, new Destinations(shards, topics, groups, starter), delivery::execute, platform);
+        connections.startOn(threads.maintenance());
         BrokerMaintenance.repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
             if (reserve.adjust(shards.state().topicCount())) {
                 shards.all().forEach(shard -> shard.data().checkpointer().requestCheckpoint());
@@ -488,6 +494,7 @@ final class BrokerAssembly {
                         status::nodeId,
                         platform.clock()),
                 queues,
+                connections,
                 transactions,
                 status,
                 new AccessEntries(shards.catalog()),

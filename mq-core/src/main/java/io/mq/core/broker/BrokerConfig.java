@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.backup.SnapshotConfig;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.Limits;
@@ -26,6 +27,7 @@ public record BrokerConfig(
         ShardDataConfig data,
         DeliveryConfig delivery,
         Limits limits,
+        Connections.Config connections,
         BrokerMaintenance.Schedule maintenance,
         SnapshotConfig snapshots,
         int segmentBytes,
@@ -112,6 +114,7 @@ public record BrokerConfig(
                         configuration.get(LimitSettings.GROUPS_MAX),
                         configuration.get(LimitSettings.GROUP_MEMBERS_MAX)),
                 Limits.from(configuration),
+                Connections.Config.from(configuration),
                 BrokerMaintenance.Schedule.from(configuration),
                 SnapshotConfig.from(configuration),
                 Math.toIntExact(configuration.get(StorageSettings.SEGMENT_BYTES)),

@@ -86,7 +86,14 @@ public enum CommandType {
     ABORT(93, FeatureLevels.RELEASE_0_4, AbortCommand.class, packed(AbortCommand::unpack)),
     FORGET_TRANSACTION(94, FeatureLevels.RELEASE_0_4, ForgetTransactionCommand.class, packed(ForgetTransactionCommand::unpack)),
     EXPIRE_TRANSACTORS(95, FeatureLevels.RELEASE_0_4, ExpireTransactorsCommand.class, packed(ExpireTransactorsCommand::unpack)),
-    ENCRYPT_PREPARED(96, FeatureLevels.RELEASE_0_4, EncryptPreparedCommand.class, packed(EncryptPreparedCommand::unpack));
+    ENCRYPT_PREPARED(96, FeatureLevels.RELEASE_0_4, EncryptPreparedCommand.class, packed(EncryptPreparedCommand::unpack)),
+    OPEN_CONNECTION(105, FeatureLevels.RELEASE_0_4, OpenConnectionCommand.class, packed(OpenConnectionCommand::unpack)),
+    PUT_CLAIM(106, FeatureLevels.RELEASE_0_4, PutClaimCommand.class, packed(PutClaimCommand::unpack)),
+    RELEASE_CLAIM(107, FeatureLevels.RELEASE_0_4, ReleaseClaimCommand.class, packed(ReleaseClaimCommand::unpack)),
+    DELETE_SETTLED(108, FeatureLevels.RELEASE_0_4, DeleteSettledCommand.class, packed(DeleteSettledCommand::unpack)),
+    CREATE_TOPIC_WITH_DELETE_SETTLED(109, FeatureLevels.RELEASE_0_4, CreateTopicCommand.class, CreateTopicCommand::readWithDeleteSettled),
+    ALTER_TOPIC_WITH_DELETE_SETTLED(110, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readWithDeleteSettled),
+    PUT_TOPIC_WITH_DELETE_SETTLED(111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled);
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

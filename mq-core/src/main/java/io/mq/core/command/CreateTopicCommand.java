@@ -26,6 +26,9 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
+if (config.lifetime().deleteSettled().isPresent()) {
+return CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
+}
         if (config.localRetention().isPresent()) {
             return CommandType.CREATE_TIERED_TOPIC;
         }
@@ -89,6 +92,10 @@ public record CreateTopicCommand(
     static CreateTopicCommand readTiered(ByteBuffer source) {
         return readWithLifetime(source, Lifetime.TIERED_BYTES);
     }
+
+static CreateTopicCommand readWithDeleteSettled(ByteBuffer source) {
+return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
+}
 
     private static CreateTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
         return new CreateTopicCommand(

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * Encodes a topic's configuration in commands. The fields are the retention in milliseconds (8 bytes), the retention
  * size (8 bytes), the maximum message size (4 bytes) and {@code validate_compressed} (1 byte: 1 for no, 2 for yes). In
  * each field, 0 means unset. The {@code *_WITH_LIFETIME} command types append a {@link Lifetime}, and the
- * {@code *_TIERED_TOPIC} types append one that has a local retention.
+ * {@code *_TIERED_TOPIC} and {@code *_WITH_DELETE_SETTLED} types append its longer forms.
  */
 final class TopicFields {
 

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.message.Claim;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DeliveryConfig;
@@ -117,9 +118,11 @@ public final class Queues {
     }
 
     private CompletableFuture<Topic> begin(WorkRequest request) {
-        return context.host()
-                .topic(request.topic())
-                .thenCompose(topic -> context.host()
+        // Another node may just have stored the claim that a consumer names, so catch up before checking it.
+        CompletableFuture<Topic> found = Claim.idIn(request.consumerId()).isEmpty()
+                ? context.host().topic(request.topic())
+                : context.host().caughtUp().thenRun(request.permissionCheck()).thenCompose(allowed -> context.host().topic(request.topic()));
+        return found.thenCompose(topic -> context.host()
                         .begin(request.group(), topic, request.start())
                         .thenApply(begun -> topic));
     }

@@ -1,5 +1,6 @@
 package io.mq.core.session;
 
+import io.mq.core.broker.connection.Ownership;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
@@ -27,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Authorizer {
 
     /** Allows everything. Used if authentication is off, and for anonymous callers if authentication is optional. */
-    static final Authorizer ALLOW_ALL = new Authorizer(null, null, null, null, null);
+    static final Authorizer ALLOW_ALL = new Authorizer(null, null, null, null, null, null);
 
     /**
      * How long cached permissions stay valid. Credentials can expire without a policy change, so they are rechecked at
@@ -39,6 +40,7 @@ public final class Authorizer {
     private final Identity identity;
 
     private final AccessPolicy policy;
+    private final Ownership ownership;
     private final InstantSource clock;
     private final Refusals refusals;
 
@@ -70,13 +72,14 @@ public final class Authorizer {
         void refused(Caller caller, Operation operation, Resource resource);
     }
 
-    Authorizer(Identity identity, AccessPolicy policy, InstantSource clock, Refusals refusals) {
-        this(identity, policy, clock, refusals, null);
+    Authorizer(Identity identity, AccessPolicy policy, Ownership ownership, InstantSource clock, Refusals refusals) {
+        this(identity, policy, ownership, clock, refusals, null);
     }
 
-    private Authorizer(Identity identity, AccessPolicy policy, InstantSource clock, Refusals refusals, Set<Use> uses) {
+    private Authorizer(Identity identity, AccessPolicy policy, Ownership ownership, InstantSource clock, Refusals refusals, Set<Use> uses) {
         this.identity = identity;
         this.policy = policy;
+        this.ownership = ownership;
         this.clock = clock;
         this.refusals = refusals;
         this.uses = uses;
@@ -89,7 +92,7 @@ public final class Authorizer {
     Authorizer longLived() {
         return identity == null
                 ? this
-                : new Authorizer(identity, policy, clock, refusals, ConcurrentHashMap.newKeySet());
+                : new Authorizer(identity, policy, ownership, clock, refusals, ConcurrentHashMap.newKeySet());
     }
 
     private Known known() {
@@ -150,11 +153,17 @@ public final class Authorizer {
         if (identity == null) {
             return true;
         }
-        boolean isAllowed = known().permissions.allow(operation, kind, name);
+        boolean isAllowed = known().permissions.allow(operation, kind, name) && !(operation == Operation.CONSUME && isPrivateToOther(name));
         if (isAllowed && uses != null) {
             recordUse(operation, kind, name);
         }
         return isAllowed;
+    }
+
+    /** One rule for {@code tmp.*} covers all temporary names, but must not let users read each other's replies. */
+    private boolean isPrivateToOther(String name) {
+        return ownership.isPrivateToOther(name, known.caller.name())
+                && !known.permissions.allow(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */

@@ -1,5 +1,6 @@
 package io.mq.core.session;
 
+import io.mq.core.message.Claim;
 import io.mq.batch.Record.Header;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
@@ -132,7 +133,14 @@ public final class QueueSession {
 
     private WorkRequest guarded(WorkRequest request, Runnable check) {
         session.groupAccess().requireFilterCovers(request.group(), request.topic());
-        return request.withPermissionCheck(check);
+        Runnable ownerCheck = () -> broker.connections().ownership().requireConsumer(request.topic(), request.group(), request.consumerId());
+        if (Claim.idIn(request.consumerId()).isEmpty()) {
+            ownerCheck.run();
+        }
+        return request.withPermissionCheck(() -> {
+            check.run();
+            ownerCheck.run();
+        });
     }
 
     public CompletableFuture<List<Settlement.Result>> settle(String topic, String group, List<Settlement> settlements) {

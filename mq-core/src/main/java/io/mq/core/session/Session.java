@@ -162,6 +162,10 @@ public final class Session {
         return new TransactionSession(this, broker.transactions());
     }
 
+    public ConnectionSession connections() {
+        return new ConnectionSession(this, broker, sessions.createdTopics());
+    }
+
     public WatchSession watch() {
         return new WatchSession(this, broker);
     }
@@ -349,6 +353,7 @@ public final class Session {
 
     private void requireNewConsumer(SubscribeRequest request) {
         requireConsumer(request);
+        broker.connections().ownership().requireConsumer(request.topic(), request.group(), request.consumerId());
         groupAccess().requireFilterCovers(request.group(), request.topic());
     }
 
@@ -506,6 +511,10 @@ public final class Session {
     }
 
     public CompletableFuture<Boolean> deleteGroup(String group) {
+        return deleteGroup(group, () -> broker.groups().delete(group));
+    }
+
+    <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
         authorizer.require(Operation.DELETE, Kind.GROUP, group);
         return groupAccess()
                 .whenDeletable(
@@ -513,7 +522,7 @@ public final class Session {
                         () -> change(
                                 Operation.DELETE,
                                 Resource.group(group),
-                                () -> broker.groups().delete(group)));
+                                deletion));
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.mq.core.state;
 
+import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.DeleteSettledCommand;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.CommitOffsetCommand;
@@ -115,8 +119,24 @@ public final class GroupOffsets implements StatePart {
     public void addHandlers(CommandHandlers handlers) {
         handlers.on(CommitOffsetCommand.class, this::commit)
                 .on(SeekCommand.class, this::seek)
+                .on(DeleteSettledCommand.class, this::deleteSettled)
                 .on(AssignPartitionCommand.class, this::assign)
                 .on(DeleteGroupCommand.class, this::delete);
+    }
+
+    private long deleteSettled(DeleteSettledCommand command) throws IOException {
+        PartitionId partition = command.partition();
+        long settled = byGroup.values().stream()
+                .map(offsets -> offsets.get(partition))
+                .filter(Objects::nonNull)
+                .mapToLong(GroupOffset::offset)
+                .reduce(command.logStart(), Math::min);
+        long start = logs.advanceStart(new AdvanceLogStartCommand(partition, settled)).logStart();
+        SegmentLog log = logs.require(partition);
+        if (start > log.state().activeBase()) {
+            log.startSegment();
+        }
+        return start;
     }
 
     private Long assign(AssignPartitionCommand command) {

@@ -210,7 +210,7 @@ public final class Logs implements StatePart {
         }
     }
 
-    private Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
+    Advanced advanceStart(AdvanceLogStartCommand command) throws IOException {
         SegmentLog log = require(command.partition());
 
         // Tell the queues to drop the messages before the requested start offset. Otherwise a busy queue would keep

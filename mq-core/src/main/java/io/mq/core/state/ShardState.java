@@ -42,6 +42,7 @@ public final class ShardState implements StateMachine {
     private final StoreState store = new StoreState(level);
     private final RetentionHoldState retentionHold = new RetentionHoldState(level);
     private final AccessState access = new AccessState();
+    private final ConnectionRecords connections = new ConnectionRecords();
     private final TopicKeys keys;
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
@@ -85,6 +86,7 @@ public final class ShardState implements StateMachine {
                 access,
                 keys,
                 groups,
+                connections,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
@@ -208,6 +210,10 @@ public final class ShardState implements StateMachine {
 
     public RetentionHoldState retentionHold() {
         return retentionHold;
+    }
+
+    public ConnectionRecords connections() {
+        return connections;
     }
 
     public AccessState access() {

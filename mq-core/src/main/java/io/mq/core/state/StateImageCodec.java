@@ -19,7 +19,7 @@ import java.util.Map;
  */
 public final class StateImageCodec {
 
-    private static final int VERSION = 10;
+    private static final int VERSION = 11;
 
     /** The oldest format version that is still written. */
     private static final int VERSION_MIN = 2;

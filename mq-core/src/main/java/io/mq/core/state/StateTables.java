@@ -24,7 +24,8 @@ public final class StateTables {
             DelayIndexes.PAGES,
             Logs.TIERED,
             Transactions.ROWS,
-            Transactors.LAST);
+            Transactors.LAST,
+            ConnectionRecords.CLAIMS);
 
     private StateTables() {}
 }

@@ -273,8 +273,8 @@ final class CommandMix {
 
     private Lifetime anyLifetime() {
         return switch (random.nextInt(3)) {
-            case 0 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(Duration.ZERO));
-            case 1 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER));
+            case 0 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(Duration.ZERO), Optional.of(true));
+            case 1 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER), Optional.empty());
             default -> new Lifetime(Optional.of(Duration.ofSeconds(2)), Optional.of(true));
         };
     }

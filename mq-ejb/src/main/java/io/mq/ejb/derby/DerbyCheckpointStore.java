@@ -54,7 +54,8 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             new PageTable(DelayIndexes.PAGES),
             new TieredSegmentTable(),
             new TransactionTable(),
-            new TransactorTable());
+            new TransactorTable(),
+            new ClaimTable());
 
     private final Path directory;
 

@@ -1,5 +1,6 @@
 package io.mq.ejb.monitoring;
 
+import io.mq.core.message.Claim;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
@@ -52,6 +53,7 @@ final class StatusCollector implements MultiCollector {
         addMemory(all);
         addTopics(all);
         addGroups(all);
+        addConnections(all);
         all.addAll(BackupMetricSnapshots.of(broker.snapshots().status(), Instant.now()));
         broker.status().cluster().ifPresent(cluster -> ClusterMetricSnapshots.add(cluster, all));
         return new MetricSnapshots(all);
@@ -102,6 +104,17 @@ final class StatusCollector implements MultiCollector {
         ForwardingCounters forwarded = status.counters().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
+    }
+
+    private void addConnections(List<MetricSnapshot> all) {
+        List<Claim> claims = broker.connections().all().toList();
+        GaugeSnapshot.Builder held = GaugeSnapshot.builder().name("mq_claims").help("Connection records and the claims that they hold, by kind.");
+        for (Claim.Kind kind : Claim.Kind.values()) {
+            held.dataPoint(point(Labels.of("kind", kind.toString()), (double) claims.stream().filter(claim -> claim.isHeld() && claim.kind() == kind).count()));
+        }
+        all.add(held.build());
+        all.add(gauge("mq_claims_deleting", "Released claims whose topic or group is not deleted yet.", (double) claims.stream().filter(claim -> claim.state() == Claim.State.DELETING).count()));
+        all.add(counter("mq_connections_expired", "Connection records that this node removed because their clients were gone.", broker.connections().expiredCount()));
     }
 
     private static void addTier(List<MetricSnapshot> all, TierStatus tier) {

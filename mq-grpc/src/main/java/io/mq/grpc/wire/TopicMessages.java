@@ -31,7 +31,7 @@ public final class TopicMessages {
                                 : Times.optional(
                                         "config.local_retention",
                                         config.hasLocalRetention(),
-                                        config.getLocalRetention())));
+                                        config.getLocalRetention()), config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty()));
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -42,6 +42,7 @@ public final class TopicMessages {
         config.validateCompressed().ifPresent(response::setValidateCompressed);
         config.lifetime().ttl().map(Times::toProto).ifPresent(response::setTtl);
         config.lifetime().keepUnsettled().ifPresent(response::setKeepUnsettled);
+        config.lifetime().deleteSettled().ifPresent(response::setDeleteSettled);
         config.localRetention().map(Times::toProto).ifPresent(response::setLocalRetention);
         return response.build();
     }

@@ -48,6 +48,9 @@ public final class TopicJson {
             @Schema(description = "Whether retention keeps messages that a queue group has not settled")
             Boolean keepUnsettled,
 
+@Schema(description = "Whether a message is deleted once every group of the topic has settled or committed it. Without groups, nothing is kept unless keepUnsettled is true")
+Boolean deleteSettled,
+
             @Schema(
                     description =
                             "Enables tiered storage: how long the nodes keep segments that are in the object store. A duration, or off to remove the setting")
@@ -69,7 +72,7 @@ public final class TopicJson {
                     .withLifetime(new Lifetime(
                             span("config.ttl", config.ttl),
                             Optional.ofNullable(config.keepUnsettled),
-                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan)));
+                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan), Optional.ofNullable(config.deleteSettled)));
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -103,7 +106,7 @@ public final class TopicJson {
                             : null,
                     config.validateCompressed().orElse(null),
                     shown(config.lifetime().ttl()),
-                    config.lifetime().keepUnsettled().orElse(null),
+                    config.lifetime().keepUnsettled().orElse(null), config.lifetime().deleteSettled().orElse(null),
                     config.localRetention().map(DurationText::format).orElse(null));
         }
     }

@@ -331,7 +331,7 @@ public final class Groups {
                 });
     }
 
-    static BrokerException hasMembers(String group) {
+    public static BrokerException hasMembers(String group) {
         return BrokerException.of(
                 Reason.GROUP_HAS_MEMBERS,
                 "consumer group '%s' has members; end their subscriptions first".formatted(group),

@@ -1,5 +1,7 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.core.command.Command;
+import io.mq.core.command.DeleteSettledCommand;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.Shard;
@@ -54,6 +56,7 @@ final class RetentionEnforcer {
     }
 
     void enforce() {
+SettledOffsets settled = new SettledOffsets(shards.state());
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
@@ -62,7 +65,10 @@ final class RetentionEnforcer {
                     }
                     topic.logs()
                             .forEach(id ->
-                                    shard.state().logs().find(id).ifPresent(log -> enforce(shard, topic, id, log)));
+                                    shard.state().logs().find(id).ifPresent(log -> {
+enforce(shard, topic, id, log);
+deleteSettled(shard, id, log, settled.of(topic, id, log));
+}));
                 }
             }
         }
@@ -132,7 +138,13 @@ final class RetentionEnforcer {
         }
     }
 
-    private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
+    private static void deleteSettled(Shard shard, PartitionId id, SegmentLog log, long settled) {
+if (settled > log.start() && shard.state().backlogs().using(id).stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
+submit(shard, id, new DeleteSettledCommand(id, settled));
+}
+}
+
+private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
         List<Backlog> users = shard.state().backlogs().using(id);
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
@@ -199,8 +211,12 @@ final class RetentionEnforcer {
     }
 
     private static void advance(Shard shard, PartitionId id, long newStart) {
+submit(shard, id, new AdvanceLogStartCommand(id, newStart));
+}
+
+private static void submit(Shard shard, PartitionId id, Command<?> command) {
         var unused = shard.journal()
-                .submit(new AdvanceLogStartCommand(id, newStart))
+                .submit(command)
                 .thenRun(shard.data().checkpointer()::requestCheckpoint)
                 .exceptionally(e -> {
                     LOG.log(Level.DEBUG, "Retention of {0} will be retried: {1}", id, e);

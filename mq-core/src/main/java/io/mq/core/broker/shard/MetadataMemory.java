@@ -1,5 +1,9 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.OpenConnectionCommand;
+import io.mq.core.command.PutClaimCommand;
+import io.mq.core.message.Claim;
+import io.mq.core.state.ConnectionRecords;
 import io.mq.core.command.AbortCommand;
 import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.TransactCommand;
@@ -87,6 +91,7 @@ public final class MetadataMemory {
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
                     + shard.access().policy().heapBytes()
+                    + shard.connections().all().map(Claim::name).mapToLong(ConnectionRecords::heapBytes).sum()
                     + (long) shard.transactors().size() * TRANSACTOR_BYTES
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
@@ -127,6 +132,12 @@ public final class MetadataMemory {
             // Leave room for aborts, with which the refused clients resolve their lost responses.
             long limit = command instanceof AbortCommand ? account.limit() / 16 * 15 : softLimit();
             return acquire(bytes, limit, "reuse clients, lower mq.producers.expiration");
+        }
+        if (command instanceof OpenConnectionCommand open && !open.isResume()) {
+            return acquire(ConnectionRecords.heapBytes(open.user()), softLimit(), "close unused connections");
+        }
+        if (command instanceof PutClaimCommand put && put.claim().isHeld()) {
+            return acquire(ConnectionRecords.heapBytes(put.claim().name()), softLimit(), "close unused subscriptions and temporary destinations");
         }
         if (command instanceof AddTieredSegmentCommand) {
             return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");

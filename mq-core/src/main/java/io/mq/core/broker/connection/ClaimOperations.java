@@ -1,0 +1,195 @@
+package io.mq.core.broker.connection;
+
+import io.mq.core.broker.group.GroupConfigurer;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.PutClaimCommand;
+import io.mq.core.command.ReleaseClaimCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.journal.Journal;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Claim;
+import io.mq.core.message.Names;
+import io.mq.core.state.Catalog;
+import io.mq.core.state.ConnectionRecords;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import static io.mq.core.broker.connection.Destinations.done;
+
+import io.mq.core.message.Claim.State;
+
+/**
+ * Acquires and releases claims, and creates and deletes what they own. The operations on one name run one at a time.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class ClaimOperations {
+
+    /** The number of concurrent deletions: enough to share fsyncs, and too few to crowd out other commands. */
+    private static final int DELETIONS_MAX = 64;
+
+    private final Shards shards;
+    private final Journal journal;
+    private final ConnectionRecords records;
+    private final Destinations destinations;
+    private final Ownership ownership;
+    private final Executor executor;
+    private final RandomGenerator random;
+
+    /** The last operation of each key that has one running or waiting. */
+    private final Map<String, CompletableFuture<Void>> lastOperations = new ConcurrentHashMap<>();
+
+    ClaimOperations(Shards shards, Destinations destinations, Ownership ownership, Executor executor, RandomGenerator random) {
+        this.shards = shards;
+        this.journal = shards.catalog().journal();
+        this.records = shards.catalog().state().connections();
+        this.destinations = destinations;
+        this.ownership = ownership;
+        this.executor = executor;
+        this.random = random;
+    }
+
+    /** Stores the claim, and creates its topic and group if they are missing. Idempotent. */
+    public CompletableFuture<Void> acquire(Requester requester, ClaimRequest request) {
+        Claim claim = request.claim();
+        return inTurn(claim.key(), () -> makeWay(requester, request)
+                .thenCompose(free -> journal.submit(new PutClaimCommand(claim)))
+                .thenCompose(isNew -> done().thenComposeAsync(stored -> destinations.create(requester, request), executor)
+                        .exceptionallyCompose(failure -> (isNew ? releaseNow(claim) : done())
+                                .exceptionally(leftToClient -> null)
+                                .thenCompose(released -> CompletableFuture.failedFuture(failure)))));
+    }
+
+    /** Checks the request against what exists, and deletes a durable subscription that it replaces. */
+    private CompletableFuture<Void> makeWay(Requester requester, ClaimRequest request) {
+        Claim claim = request.claim();
+        records.requireRecord(claim.connection(), requester.user());
+        if (claim.kind() == Claim.Kind.CLIENT_ID) {
+            return done();
+        }
+        if (claim.kind().isSubscription()) {
+            requireSubscribable(request);
+        }
+        boolean differs = destinations.differs(request);
+        Optional<Claim> present = records.findAny(claim.key());
+        if (present.isEmpty()) {
+            // Never take over what a release would delete. A durable subscription may use a matching group, such as
+            // one that an operator has configured.
+            if (claim.kind().isDurable() ? differs : exists(claim)) {
+                throw BrokerException.of(
+                        Reason.SUBSCRIPTION_IN_USE,
+                        "'%s' already exists for another purpose; delete it or use another name".formatted(claim.name()));
+            }
+            return done();
+        }
+        if (differs && (present.get().isHeld() || present.get().kind() != claim.kind())) {
+            throw ConnectionRecords.inUse(present.get());
+        }
+        return differs ? unsubscribeNow(requester, claim.name()) : done();
+    }
+
+    private void requireSubscribable(ClaimRequest request) {
+        GroupConfigurer.requireDeadLetterName(shards.state().requireTopic(request.topic()));
+        ownership.requireSubscriber(request.topic(), request.claim().connection());
+        if (request.claim().kind().isDurable() && Claim.isTemporaryName(request.topic())) {
+            throw Bounds.invalid("topic", "is temporary, so a subscription to it cannot be durable");
+        }
+    }
+
+    private boolean exists(Claim claim) {
+        Catalog catalog = shards.catalog().state().catalog();
+        return shards.state().hasGroup(claim.name())
+                || (Claim.isTemporaryName(claim.name())
+                        && catalog.find(claim.name()).or(() -> catalog.find(claim.name() + Names.DEAD_LETTER_SUFFIX)).isPresent());
+    }
+
+    /** Releases a claim, and completes when what it owned is deleted. Idempotent. */
+    public CompletableFuture<Void> release(String user, long connection, long id) {
+        return caughtUp().thenCompose(upToDate -> records.find(id)
+                .filter(claim -> claim.connection() == connection && id != connection && isOpen(connection, user))
+                .map(claim -> inTurn(claim.key(), () -> releaseNow(claim.with(State.HELD))))
+                .orElseGet(Destinations::done));
+    }
+
+    private CompletableFuture<Void> releaseNow(Claim claim) {
+        return journal.submit(new ReleaseClaimCommand(claim)).thenCompose(released -> removeLeftover(claim.key()));
+    }
+
+    /** Removes a connection record, and completes when what it owned is deleted. Idempotent. */
+    public CompletableFuture<Void> close(String user, long connection) {
+        return caughtUp()
+                .thenCompose(upToDate -> isOpen(connection, user)
+                        ? journal.submit(new ReleaseClaimCommand(connection, State.HELD, Long.MAX_VALUE))
+                        : CompletableFuture.completedFuture(false))
+                .thenComposeAsync(closed -> removeLeftovers(records.of(connection).stream()), executor);
+    }
+
+    private boolean isOpen(long connection, String user) {
+        return records.findRecord(connection).map(Claim::name).equals(Optional.of(user));
+    }
+
+    /** Deletes a durable subscription that has no claim. */
+    public CompletableFuture<Void> unsubscribe(Requester requester, String group) {
+        Names.requireValid("consumer_group", group, Names.CHARS_MAX);
+        return inTurn(group, () -> unsubscribeNow(requester, group));
+    }
+
+    private CompletableFuture<Void> unsubscribeNow(Requester requester, String group) {
+        Claim deletion = new Claim(random.nextLong(), 0, Claim.Kind.DURABLE_SUBSCRIPTION, group, State.DELETING, 0);
+        return requester.deleteGroup(group, () -> {
+            destinations.requireDeletable(group);
+            return journal.submit(new PutClaimCommand(deletion)).thenCompose(stored -> removeLeftover(group));
+        });
+    }
+
+    /** Finishes the deletions that the given claims wait for. One failure does not stop the others. */
+    CompletableFuture<Void> removeLeftovers(Stream<Claim> claims) {
+        List<Claim> leftovers = claims.filter(this::isLeftover).toList();
+        CompletableFuture<?>[] removals = new CompletableFuture<?>[leftovers.size()];
+        for (int i = 0; i < removals.length; i++) {
+            String key = leftovers.get(i).key();
+            removals[i] = (i < DELETIONS_MAX ? done() : removals[i - DELETIONS_MAX])
+                    .handle((removed, failure) -> key)
+                    .thenCompose(next -> inTurn(next, Destinations::done));
+        }
+        return CompletableFuture.allOf(removals);
+    }
+
+    private boolean isLeftover(Claim claim) {
+        return claim.state() == State.DELETING || (claim.state() == State.INACTIVE && !shards.state().hasGroup(claim.name()));
+    }
+
+    private CompletableFuture<Void> removeLeftover(String key) {
+        return records.findAny(key)
+                .filter(this::isLeftover)
+                .map(claim -> (claim.state() == State.DELETING ? destinations.delete(claim) : done())
+                        .thenCompose(deleted -> journal.submit(new ReleaseClaimCommand(claim)))
+                        .thenAccept(removed -> {}))
+                .orElseGet(Destinations::done);
+    }
+
+    private CompletableFuture<Void> caughtUp() {
+        return shards.caughtUp().thenRun(() -> Connections.requireLeading(shards));
+    }
+
+    /** Runs an operation after the earlier ones on its key, with current state and with no deletion left unfinished. */
+    private CompletableFuture<Void> inTurn(String key, Supplier<CompletableFuture<Void>> operation) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        return Objects.requireNonNullElseGet(lastOperations.put(key, ended), Destinations::done)
+                .thenCompose(turn -> caughtUp())
+                .thenCompose(upToDate -> removeLeftover(key))
+                .thenComposeAsync(removed -> operation.get(), executor)
+                .whenCompleteAsync((result, failure) -> {
+                    lastOperations.remove(key, ended);
+                    ended.complete(null);
+                }, executor);
+    }
+}

@@ -1,0 +1,179 @@
+package io.mq.core.broker.connection;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.broker.group.GroupConfigurer;
+import io.mq.core.broker.group.GroupStarter;
+import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.topic.Topics;
+import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.Names;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.StateView;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates and deletes the topics and groups of queues and subscriptions. Thread-safe and non-blocking. */
+public final class Destinations {
+
+    private final Shards shards;
+    private final StateView state;
+    private final Topics topics;
+    private final Groups groups;
+    private final GroupStarter starter;
+
+    public Destinations(Shards shards, Topics topics, Groups groups, GroupStarter starter) {
+        this.shards = shards;
+        this.state = shards.state();
+        this.topics = topics;
+        this.groups = groups;
+        this.starter = starter;
+    }
+
+    /**
+     * Returns the settings of a new group. Its circuit breaker is off, because a JMS application cannot see or reset it.
+     *
+     * @param maxAttempts 0 for the default
+     */
+    public static GroupSettings.Change settings(String filter, int maxAttempts) {
+        GroupSettings.Change change = new GroupSettings.Change(
+                Optional.of(GroupRecord.Kind.QUEUE),
+                Optional.of(filter).filter(text -> !text.isEmpty()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(maxAttempts).filter(attempts -> attempts != 0),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(100));
+        // Fail on an invalid value before anything is created.
+        var unused = GroupSettings.DEFAULTS.with(change);
+        return change;
+    }
+
+    /**
+     * Ensures that a topic exists and, for a queue, that the queue group of the same name reads it. A temporary
+     * destination is never created here, because nothing would delete it.
+     *
+     * @param queue the settings of a queue's new group; empty for a topic
+     */
+    public CompletableFuture<Void> ensure(Requester requester, String name, Optional<GroupSettings.Change> queue, boolean mayCreate) {
+        Names.requireValid("name", name, Names.CHARS_MAX - Names.DEAD_LETTER_SUFFIX.length());
+        boolean isTemporary = Claim.isTemporaryName(name);
+        boolean needsGroup = queue.isPresent() && !isTemporary;
+        if (state.topic(name).filter(topic -> !needsGroup || reads(name, topic)).isPresent()) {
+            return done();
+        }
+        return shards.caughtUp()
+                .thenCompose(upToDate -> mayCreate && !isTemporary ? createTopic(requester, name, needsGroup) : done())
+                .thenApply(created -> state.requireTopic("name", name))
+                .thenCompose(topic -> needsGroup ? completeQueue(requester, topic, queue.get()) : done());
+    }
+
+    /** A producer who may not create the group can do without it, if the topic keeps its messages for the group. */
+    private CompletableFuture<Void> completeQueue(Requester requester, Topic topic, GroupSettings.Change settings) {
+        Lifetime lifetime = topic.config().lifetime();
+        boolean keepsMessages = !lifetime.deleteSettled().orElse(false) || lifetime.keepUnsettled().orElse(false);
+        return done().thenCompose(ready -> createGroup(requester, topic.name(), topic, settings, StartPosition.EARLIEST))
+                .exceptionallyCompose(failure -> keepsMessages && Failures.hasReason(failure, Reason.PERMISSION_DENIED)
+                        ? done()
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Creates what is missing of a claim's topic and group. */
+    CompletableFuture<Void> create(Requester requester, ClaimRequest request) {
+        Claim.Kind kind = request.claim().kind();
+        String name = request.claim().name();
+        StartPosition start = kind.hasTopic() ? StartPosition.EARLIEST : StartPosition.LATEST;
+        return (kind.hasTopic() ? createTopic(requester, name, kind.hasGroup()) : done())
+                .thenCompose(created -> kind.hasGroup()
+                        ? createGroup(requester, name, state.requireTopic(request.topic()), request.settings(), start)
+                        : done());
+    }
+
+    private CompletableFuture<Void> createTopic(Requester requester, String name, boolean isQueue) {
+        if (state.topic(name).isPresent()) {
+            return done();
+        }
+        // With keep_unsettled, a queue keeps its messages even while its group is missing.
+        Lifetime lifetime = new Lifetime(Optional.empty(), isQueue ? Optional.of(true) : Optional.empty(), Optional.empty(), Optional.of(true));
+        return requester.createTopic(name, TopicConfig.DEFAULTS.withLifetime(lifetime)).thenCompose(created -> caughtUpIfSharded());
+    }
+
+    /** Another node may lead a shard, so a command can be committed there before this node has applied it. */
+    private CompletableFuture<Void> caughtUpIfSharded() {
+        return shards.caughtUp(shards.others());
+    }
+
+    private boolean reads(String group, Topic topic) {
+        return state.settings(group).isQueue() && state.hasOffsetsInAllPartitions(group, topic);
+    }
+
+    private CompletableFuture<Void> createGroup(Requester requester, String group, Topic topic, GroupSettings.Change settings, StartPosition start) {
+        if (reads(group, topic)) {
+            return done();
+        }
+        GroupConfigurer.requireDeadLetterName(topic);
+        return requester
+                .createGroup(group, settings, topic.name(), () -> state.hasGroup(group)
+                        ? groups.configurer().requireQueue(group)
+                        : groups.configurer().alter(group, settings))
+                .thenCompose(configured -> starter.begin(group, topic, start, stored -> {}));
+    }
+
+    /** Returns whether the subscription's group exists with another topic or selector, or as a log group. */
+    boolean differs(ClaimRequest request) {
+        String group = request.claim().name();
+        GroupSettings settings = state.settings(group);
+        return state.hasGroup(group)
+                && (!settings.isQueue()
+                        || !settings.filter().equals(request.settings().filter().orElse(""))
+                        || state.topicsOf(group).stream().anyMatch(topic -> !topic.name().equals(request.topic())));
+    }
+
+    /** Throws if the group is missing, or has a member on this node that uses no claim. */
+    void requireDeletable(String group) {
+        if (groups.describe(group).members().stream().anyMatch(member -> Claim.idIn(member.consumerId()).isEmpty())) {
+            throw Groups.hasMembers(group);
+        }
+    }
+
+    /** Deletes what is left of a claim's topics and group. */
+    CompletableFuture<Void> delete(Claim claim) {
+        String name = claim.name();
+        // Delete the dead-letter topic second, because it can be created for as long as its origin exists.
+        return (claim.kind().hasTopic() ? deleteTopic(name).thenCompose(deleted -> deleteTopic(name + Names.DEAD_LETTER_SUFFIX)) : done())
+                .thenCompose(deleted -> claim.kind().hasGroup() ? deleteGroup(name) : done());
+    }
+
+    private CompletableFuture<Void> deleteTopic(String name) {
+        return shards.catalog().state().catalog().find(name).isEmpty() ? done() : topics.delete(name).thenAccept(deleted -> {});
+    }
+
+    private CompletableFuture<Void> deleteGroup(String group) {
+        Shard catalog = shards.catalog();
+        // Delete the settings first. While they exist, the group's coordinator restores offsets that are missing.
+        return catalog.journal().submit(new DeleteGroupCommand(group))
+                .thenCompose(deleted -> CompletableFuture.allOf(shards.others().stream()
+                        .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
+                        .toArray(CompletableFuture[]::new)))
+                .thenCompose(deleted -> catalog.state().access().policy().filterScope(group).isPresent()
+                        ? catalog.journal().submit(new DeleteAccessEntryCommand(new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, group)))
+                        : CompletableFuture.completedFuture(false))
+                .thenCompose(deleted -> caughtUpIfSharded());
+    }
+
+    static CompletableFuture<Void> done() {
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,112 @@
+package io.mq.core.session;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.connection.ClaimRequest;
+import io.mq.core.broker.connection.Connections;
+import io.mq.core.broker.connection.Destinations;
+import io.mq.core.broker.connection.Requester;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Packer;
+import io.mq.core.message.TopicConfig;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource.Kind;
+
+/**
+ * The part of a {@link Session} that authorizes and runs operations on connection records, claims and destinations. Any
+ * user may open a record and claim a client id, and only that user can use the record.
+ */
+public final class ConnectionSession {
+
+    private final Session session;
+    private final Broker broker;
+    private final Connections connections;
+    private final CreatedTopics createdTopics;
+    private final Authorizer authorizer;
+
+    ConnectionSession(Session session, Broker broker, CreatedTopics createdTopics) {
+        this.session = session;
+        this.broker = broker;
+        this.connections = broker.connections();
+        this.createdTopics = createdTopics;
+        this.authorizer = session.authorizer();
+    }
+
+    private String userName() {
+        session.requireUser();
+        return Packer.asStored(authorizer.caller().name());
+    }
+
+    public CompletableFuture<Long> open(long connection, boolean isResume) {
+        return connections.open(userName(), connection, isResume);
+    }
+
+    public CompletableFuture<Void> close(long connection) {
+        return connections.claims().close(userName(), connection);
+    }
+
+    /** A temporary destination needs {@code create} on its topic. A subscription needs what its consumers need. */
+    public CompletableFuture<Claim> acquire(ClaimRequest request) {
+        Claim claim = request.claim();
+        if (claim.kind().hasTopic()) {
+            authorizer.require(Operation.CREATE, Kind.TOPIC, claim.name());
+        } else if (claim.kind().isSubscription()) {
+            requireConsumer(request.topic(), claim.name());
+        }
+        return connections.claims().acquire(new AuthorizedRequester(), request).thenApply(acquired -> claim);
+    }
+
+    public CompletableFuture<Void> release(long connection, long claim) {
+        return connections.claims().release(userName(), connection, claim);
+    }
+
+    public CompletableFuture<Void> unsubscribe(String group) {
+        authorizer.require(Operation.DELETE, Kind.GROUP, group);
+        return connections.claims().unsubscribe(new AuthorizedRequester(), group);
+    }
+
+    /** @param maxAttempts for a queue's new group; 0 for the default */
+    public CompletableFuture<Void> ensureDestination(String name, boolean isQueue, boolean mayCreate, int maxAttempts) {
+        authorizer.requireVisible(Kind.TOPIC, name);
+        Optional<GroupSettings.Change> queue = isQueue ? Optional.of(Destinations.settings("", maxAttempts)) : Optional.empty();
+        return connections.destinations().ensure(new AuthorizedRequester(), name, queue, mayCreate);
+    }
+
+    private void requireConsumer(String topic, String group) {
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.require(Operation.CONSUME, Kind.GROUP, group);
+    }
+
+    private final class AuthorizedRequester implements Requester {
+
+        @Override
+        public String user() {
+            return userName();
+        }
+
+        /** Temporary topics are not audited, because request-reply traffic would displace all other events. */
+        @Override
+        public CompletableFuture<?> createTopic(String name, TopicConfig config) {
+            authorizer.require(Operation.CREATE, Kind.TOPIC, name);
+            return Claim.isTemporaryName(name) ? createdTopics.create(authorizer, name, 1, config) : session.createTopic(name, 1, config);
+        }
+
+        /** The permission to create a queue's topic includes a new group of the same name. */
+        @Override
+        public <T> CompletableFuture<T> createGroup(String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
+            if (!group.equals(topic) || broker.knowsGroup(group) || !authorizer.allows(Operation.CREATE, Kind.TOPIC, topic)) {
+                requireConsumer(topic, group);
+            }
+            return session.groupAccess().whenAlterable(group, settings, List.of(topic), creation);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
+            return session.deleteGroup(group, deletion);
+        }
+    }
+}
