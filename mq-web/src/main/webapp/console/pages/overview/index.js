@@ -47,7 +47,7 @@ function remedy({ kind, group, topic }) {
   if (kind === 'dead_letters') {
     return { label: 'Dead letters', href: deadLettersAt({ group, topic }) };
   }
-  if (kind === 'transactions_in_doubt') {
+  if (kind === 'transaction_in_doubt') {
     return { label: 'Transactions', href: '#/transactions' };
   }
   return group ? { label: 'Group', href: link`groups/${group}` } : { label: 'Cluster', href: '#/cluster' };

@@ -22,6 +22,7 @@ final class RestOperations {
             groupRoute("topics/{topic}/groups/{group}/explain"),
             route("topics/{topic}/groups", Operation.MESSAGES),
             groupRoute("groups/{group}"),
+            route("transactions", Operation.MESSAGES),
             route("node", Operation.LOCAL),
             route("health", Operation.LOCAL),
             route("endpoints", Operation.LOCAL),

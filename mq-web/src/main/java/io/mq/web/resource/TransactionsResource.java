@@ -3,7 +3,6 @@ package io.mq.web.resource;
 import io.mq.core.session.Session;
 import io.mq.web.representation.TransactionJson.TransactionList;
 import io.mq.web.representation.TransactionJson.TransactionOutcome;
-import io.mq.web.response.Responder;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
