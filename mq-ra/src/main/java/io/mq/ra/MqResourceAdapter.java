@@ -1,5 +1,6 @@
 package io.mq.ra;
 
+import io.mq.ra.inbound.MqActivationSpec;
 import io.mq.ra.inbound.Activation;
 import jakarta.resource.spi.ActivationSpec;
 import jakarta.resource.spi.BootstrapContext;

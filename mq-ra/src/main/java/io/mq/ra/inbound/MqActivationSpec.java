@@ -1,5 +1,11 @@
 package io.mq.ra.inbound;
 
+import jakarta.resource.spi.ActivationSpec;
+import io.mq.ra.connection.ConnectionProperties;
+import io.mq.ra.connection.ConnectionSettings;
+import jakarta.resource.spi.InvalidPropertyException;
+import io.mq.ra.outbound.PooledConnectionFactory;
+import jakarta.resource.spi.ResourceAdapter;
 /** The activation properties of a message-driven bean. Those beyond the standard have the names that Artemis uses. */
 public final class MqActivationSpec extends ConnectionProperties implements ActivationSpec {
     private static final long serialVersionUID = 1;

@@ -1,5 +1,10 @@
 package io.mq.ra.outbound;
 
+import jakarta.jms.ConnectionConsumer;
+import jakarta.jms.Destination;
+import jakarta.jms.Queue;
+import jakarta.jms.ServerSessionPool;
+import jakarta.jms.Topic;
 import java.util.concurrent.atomic.AtomicBoolean;
 import jakarta.jms.ConnectionMetaData;
 import jakarta.jms.ExceptionListener;

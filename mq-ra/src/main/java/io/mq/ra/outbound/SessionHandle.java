@@ -1,7 +1,8 @@
 package io.mq.ra.outbound;
 
+import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.spi.ConsumerExtras;
 import java.util.Arrays;
-import io.mq.jms.internal.context.BodyReceiver;
 import jakarta.jms.CompletionListener;
 import java.util.concurrent.ConcurrentHashMap;
 import jakarta.jms.Destination;
@@ -30,7 +31,7 @@ import io.mq.jms.internal.context.Unchecked;
  * all calls that the container allows. Closing it closes the children, but leaves the physical session open.
  */
 final class SessionHandle {
-    private static final Class<?>[] SESSION_TYPES = {QueueSession.class, TopicSession.class};
+    private static final Class<?>[] SESSION_TYPES = {QueueSession.class, TopicSession.class, SessionExtras.class};
 
     private static final List<Class<?>> CHILD_TYPES = List.of(
             MessageProducer.class,
@@ -39,7 +40,7 @@ final class SessionHandle {
             MessageConsumer.class,
             QueueReceiver.class,
             TopicSubscriber.class,
-            BodyReceiver.class,
+            ConsumerExtras.class,
             QueueBrowser.class);
 
     private final ConnectionHandle connection;
