@@ -163,7 +163,7 @@ final class Copier {
         List<MessageSettlement> skips = items.stream()
                 .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
                         .filter(now ->
-                                now.status() != Status.LEASED && now.content().equals(item.content()))
+                                now.status() != Status.LEASED && now.status() != Status.PREPARED && now.content().equals(item.content()))
                         .isPresent())
                 .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.SKIP))
                 .toList();

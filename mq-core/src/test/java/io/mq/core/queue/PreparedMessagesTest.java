@@ -66,19 +66,16 @@ class PreparedMessagesTest extends QueueFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void batchesThatWerePreparedBeforeEncryptionAreCommittedEncrypted(boolean staysInDoubt) throws IOException {
-        String large = "secret".repeat(50_000);
-        prepare(List.of(), "secret 1", large, "secret 2");
+        String large = "secret".repeat(25_000);
+        prepare(List.of(), "secret", large, large);
         fixture.set("mq.encryption.master-key", "00".repeat(32)).set("mq.checkpoint.interval", "100ms").restart();
         if (staysInDoubt) {
-            await().until(() -> {
-                fixture.passTime(Duration.ofSeconds(1));
-                return checkpoint().rows(Transactions.ROWS).values().stream().anyMatch(row -> row.parts().plainBytes() == 0);
-            });
+            await().until(() -> checkpoint().rows(Transactions.ROWS).values().stream().anyMatch(row -> row.parts().plainBytes() == 0));
         }
 
         decide(true);
 
-        assertThat(texts(receive(3))).containsExactly("secret 1", large, "secret 2");
+        assertThat(texts(receive(3))).containsExactly("secret", large, large);
         try (Stream<Path> files = Files.walk(fixture.root().resolve("shards/0/topics"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .isNotEmpty()
@@ -90,12 +87,12 @@ class PreparedMessagesTest extends QueueFixture {
     void idleTransactorIsForgotten() throws IOException {
         prepare(List.of(), "m");
         decide(true);
-        fixture.set("mq.checkpoint.interval", "100ms").restart();
+        fixture.close();
         assertThat(checkpoint().rows(Transactors.LAST)).hasSize(1);
 
-        await().until(() -> {
-            fixture.passTime(Duration.ofDays(30));
-            return checkpoint().rows(Transactors.LAST).isEmpty();
-        });
+        fixture.passTime(Duration.ofDays(30));
+        fixture.set("mq.checkpoint.interval", "100ms").start();
+
+        await().until(() -> checkpoint().rows(Transactors.LAST).isEmpty());
     }
 }

@@ -138,10 +138,10 @@ class StateImageCodecTest {
     @Test
     void newerVersionIsRefused() throws IOException {
         byte[] bytes = encoded(StateImage.EMPTY);
-        bytes[3] = 10;
+        bytes[3] = 99;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessage("the state has version 10, but this node reads versions up to 9; upgrade this node");
+                .withMessageMatching("the state has version 99, but this node reads versions up to \\d+; upgrade this node");
     }
 
     /** The encoder must prefer old format versions, because the node that receives the snapshot may run an older mq. */

@@ -57,7 +57,10 @@ class PartitionAssignerTest {
             });
             Shards shards = new Shards(
                     List.of(new Shard(0, fixture.data(), decidingAtRetry, Leadership.ALONE, new Barriers(journal))), false);
-            PartitionAssigner assigner = new PartitionAssigner(shards, new ConsumerAdmission(shards, System::nanoTime));
+            ConsumerAdmission admission = new ConsumerAdmission(shards, System::nanoTime);
+            // A node that always leads has no subscriptions to end.
+            admission.watchLeadership(null);
+            PartitionAssigner assigner = new PartitionAssigner(shards, admission);
 
             assertThat(assigner.assign("g", topic, 0, 0).join()).isOne();
             assertThat(attempts).hasValue(2);

@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.DecideCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PrepareCommand;
@@ -251,7 +252,11 @@ final class Workload {
             submit(next, new OpenProducerCommand(PRODUCER, anyTopic(next).id(), ShardDataFixture.NOW));
         } else if (dice < 60) {
             seek(next);
-        } else if (dice < 130 && fixture.data().state().featureLevel() >= FeatureLevels.RELEASE_0_4) {
+        } else if (dice < 130) {
+            if (fixture.data().state().featureLevel() < FeatureLevels.NEWEST) {
+                submit(next.copy(), new RaiseLevelCommand(FeatureLevels.NEWEST));
+                submitAndAwait(fixture);
+            }
             transact(next);
         } else if (dice < 200) {
             commit(next);
