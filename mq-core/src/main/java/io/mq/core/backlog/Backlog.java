@@ -128,13 +128,16 @@ public final class Backlog {
             if (arrival.offset() >= next) {
                 advanceTo(arrival.offset(), DeliveryState.FILTERED);
                 Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
-                MessageAttributes attributes = arrival.ttlMillis() == 0
-                        ? MessageAttributes.NONE
-                        : MessageAttributes.expiring(arrival.appendedAt() + arrival.ttlMillis());
-                order.add(slot, attributes);
+                order.add(slot, attributesOf(arrival));
             }
         }
         advanceTo(admission.to(), DeliveryState.FILTERED);
+    }
+
+    private static MessageAttributes attributesOf(Arrival arrival) {
+        return arrival.ttlMillis() == 0
+                ? MessageAttributes.NONE
+                : MessageAttributes.expiring(arrival.appendedAt() + arrival.ttlMillis());
     }
 
     private void advanceTo(long offset, DeliveryState why) {
@@ -226,6 +229,7 @@ public final class Backlog {
                 .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
         advanceTo(offset, DeliveryState.SKIPPED);
         history.forgetFrom(offset);
+        order.sought();
         circuitBreaker.reset();
         next = offset;
     }
@@ -387,27 +391,30 @@ public final class Backlog {
                 slots.mayBeDue(now) || job.allowance(now) > 0);
     }
 
+    public synchronized Lookahead lookahead(Admission admission) {
+        return new Lookahead(this, slots, order, admission);
+    }
+
     public synchronized Optional<Item> find(long offset) {
         return Optional.ofNullable(slots.find(offset)).map(this::itemOf);
     }
 
-    /**
-     * Predicts whether a message that is not in the backlog yet will have to wait for an earlier message with the same
-     * key. Returns the message as a blocked item if so, and empty otherwise.
-     */
-    public synchronized Optional<Item> blocked(Arrival arrival) {
-        return order.firstOf(arrival.key())
-                .filter(first -> first.offset < arrival.offset())
-                .map(first -> new Item(
-                        arrival.offset(),
-                        Status.BLOCKED,
-                        0,
-                        arrival.appendedAt(),
-                        0,
-                        Optional.empty(),
-                        OptionalLong.of(first.offset),
-                        new Place(id.partition(), arrival.offset()),
-                        MessageAttributes.NONE));
+    /** Predicts the state of a message that is not in the backlog yet: ready, or blocked by one that is. */
+    public synchronized Item preview(Arrival arrival) {
+        OptionalLong behind = order.firstOf(arrival.key()).stream()
+                .mapToLong(first -> first.offset)
+                .filter(first -> first < arrival.offset())
+                .findAny();
+        return new Item(
+                arrival.offset(),
+                behind.isPresent() ? Status.BLOCKED : Status.READY,
+                0,
+                arrival.appendedAt(),
+                0,
+                Optional.empty(),
+                behind,
+                new Place(id.partition(), arrival.offset()),
+                attributesOf(arrival));
     }
 
     public synchronized List<Item> list(Status status, long fromOffset, int max) {

@@ -16,6 +16,11 @@ final class KeyOrder {
     private final ShrinkingMap<Long, KeyChain> byKey = new ShrinkingMap<>();
     private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
 
+    /** Node-local change counters for {@link Lookahead#revision}. */
+    private long revivals;
+
+    private long retries;
+
     /** A linked list of the slots that share a key, in offset order. */
     private static final class KeyChain {
         Slot first;
@@ -65,6 +70,13 @@ final class KeyOrder {
 
     /** Makes the slot ready, or blocked if another message with the same key must go first. */
     void queueUp(Slot slot) {
+        if (slot.status.isParkedOrDead()) {
+            // The message may have been edited.
+            slot.traits = 0;
+            revivals++;
+        } else if (slot.attempts > 0) {
+            retries++;
+        }
         move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0);
     }
 
@@ -202,6 +214,19 @@ final class KeyOrder {
 
     Optional<Slot> firstOf(long key) {
         return Optional.ofNullable(byKey.get(key)).map(chain -> chain.first);
+    }
+
+    /** Records a seek, after which messages that had left the queue may return. */
+    void sought() {
+        revivals++;
+    }
+
+    long revivals() {
+        return revivals;
+    }
+
+    long retries() {
+        return retries;
     }
 
     int heldBy(long memberId) {

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.journal.JournalErrors;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.group.ConsumerAdmission;
@@ -75,6 +76,18 @@ final class QueueShards implements QueueHost {
     @Override
     public void requirePublishable(Topic topic, Record record) {
         publisher.requireWithinLimits(topic, record);
+    }
+
+    @Override
+    public CompletableFuture<Void> requireLevel(int level) {
+        if (shards.haveLevel(level)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return shards.caughtUp().thenRun(() -> {
+            if (!shards.haveLevel(level)) {
+                throw JournalErrors.tooNew(level);
+            }
+        });
     }
 
     @Override

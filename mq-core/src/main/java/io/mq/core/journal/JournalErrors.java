@@ -5,7 +5,7 @@ import io.mq.core.error.Reason;
 import java.time.Duration;
 
 /** Creates the exceptions with which a journal fails commands. */
-final class JournalErrors {
+public final class JournalErrors {
 
     private static final Duration DISK_FULL_RETRY = Duration.ofSeconds(1);
     private static final Duration QUEUE_FULL_RETRY = Duration.ofMillis(100);
@@ -19,7 +19,7 @@ final class JournalErrors {
                         .formatted(bytes, bytesMax));
     }
 
-    static BrokerException tooNew(int level) {
+    public static BrokerException tooNew(int level) {
         return BrokerException.of(
                 Reason.UPGRADE_UNFINISHED,
                 "this needs feature level %d, which older versions of mq do not support: run the current version on all nodes, then run 'mq cluster upgrade'"

@@ -12,7 +12,6 @@ import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,46 +45,100 @@ final class Browser {
 
     Listing list(Listing.Request request) {
         MessagePlace from = request.from();
-        List<ListedMessage> found = new ArrayList<>();
-        int left = request.search().isEmpty() && request.failure().equals(FailureFilter.ANY)
-                ? request.size()
-                : SCANNED_MAX;
-        long scannedBytes = 0;
-        long foundBytes = 0;
+        Page page = new Page(request);
         for (Backlog backlog : context.state().backlogs(group, topic)) {
             int partition = backlog.id().partition().partition();
-            if (partition < from.partition()) {
-                continue;
-            }
-            for (Item item :
-                    items(backlog, request.state(), partition == from.partition() ? from.offset() : 0, left + 1)) {
-                if (left-- == 0
-                        || found.size() == request.size()
-                        || foundBytes > QueueContext.BYTES_MAX
-                        || scannedBytes > SCANNED_BYTES_MAX) {
-                    return Listing.before(found, partition, item.offset());
-                }
-                Optional<ListedMessage> message;
-                try {
-                    message = show(backlog, item);
-                } catch (SegmentNotCachedException miss) {
-                    if (scannedBytes == 0) {
-                        throw miss;
-                    }
-                    // End the page here, so that no messages stay in memory during the download.
-                    return Listing.before(found, partition, item.offset());
-                }
-                int bytes = message.map(Browser::sizeOf).orElse(0);
-                scannedBytes += bytes;
-                if (message.isPresent()
-                        && request.failure().admits(item, message.get().explanation()::reason)
-                        && mentions(message.get(), request.search())) {
-                    found.add(message.get());
-                    foundBytes += bytes;
-                }
+            if (partition >= from.partition() && !page.tryAddAll(backlog, partition == from.partition() ? from.offset() : 0)) {
+                return Listing.before(page.found, partition, page.offset);
             }
         }
-        return new Listing(found, "");
+        return new Listing(page.found, "");
+    }
+
+    /** A page of results under construction. */
+    private final class Page {
+        final List<ListedMessage> found = new ArrayList<>();
+
+        /** The offset that is being examined. The next page begins here if this one is full. */
+        long offset;
+
+        private final Listing.Request request;
+        private final boolean isWaiting;
+        private int left;
+        private long scannedBytes;
+        private long foundBytes;
+
+        Page(Listing.Request request) {
+            this.request = request;
+            this.isWaiting = request.state() == DeliveryState.READY;
+            boolean takesAll = request.search().isEmpty() && request.selector().isAll() && request.failure().equals(FailureFilter.ANY);
+            this.left = takesAll && !isWaiting ? request.size() : SCANNED_MAX;
+        }
+
+        /** Returns false if the page ends before the partition does. */
+        boolean tryAddAll(Backlog backlog, long from) {
+            long next = backlog.next();
+            try {
+                for (Item item : items(backlog, request.state(), from, left + 1)) {
+                    if (!tryMoveTo(item.offset())) {
+                        return false;
+                    }
+                    examine(backlog, item);
+                    // The queue may have read further messages in the meantime.
+                    next = Math.max(next, item.offset() + 1);
+                }
+                return !isWaiting || tryAddUnread(backlog, Math.max(from, next));
+            } catch (SegmentNotCachedException miss) {
+                if (scannedBytes == 0) {
+                    throw miss;
+                }
+                // End the page here, so that no messages stay in memory during the download.
+                return false;
+            }
+        }
+
+        private boolean tryAddUnread(Backlog backlog, long from) {
+            long end = from + context.intake().unread(backlog.id(), from);
+            for (long at = from; at < end; at++) {
+                if (!tryMoveTo(at)) {
+                    return false;
+                }
+                Optional<Item> item = context.intake().preview(topic, backlog, at);
+                if (item.isPresent()) {
+                    examine(backlog, item.get());
+                } else {
+                    scannedBytes += content(new Place(backlog.id().partition(), at)).map(RecordCodec::weightOf).orElse(0);
+                }
+            }
+            return true;
+        }
+
+        private boolean tryMoveTo(long next) {
+            offset = next;
+            return left-- > 0
+                    && found.size() < request.size()
+                    && foundBytes <= QueueContext.BYTES_MAX
+                    && scannedBytes <= SCANNED_BYTES_MAX;
+        }
+
+        private void examine(Backlog backlog, Item item) {
+            Optional<QueuedRecord> record = read(backlog, item);
+            if (record.isEmpty()) {
+                return;
+            }
+            if ((isWaiting && item.attributes().expiresAt() <= context.now())
+                    || !record.get().matches(request.selector(), item.attempts() + 1)) {
+                scannedBytes += RecordCodec.weightOf(record.get().record());
+                return;
+            }
+            ListedMessage message = listed(backlog, item, record.get());
+            int bytes = sizeOf(message);
+            scannedBytes += bytes;
+            if (request.failure().admits(item, message.explanation()::reason) && mentions(message, request.search())) {
+                found.add(message);
+                foundBytes += bytes;
+            }
+        }
     }
 
     static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
@@ -98,20 +151,19 @@ final class Browser {
 
     /** Reads a message for a listing. Returns empty if retention has just deleted the record. */
     Optional<ListedMessage> show(Backlog backlog, Item item) {
+        return read(backlog, item).map(record -> listed(backlog, item, record));
+    }
+
+    private Optional<QueuedRecord> read(Backlog backlog, Item item) {
+        return content(item.content()).map(record -> QueuedRecord.of(topic, backlog, item, record));
+    }
+
+    private ListedMessage listed(Backlog backlog, Item item, QueuedRecord record) {
         PartitionId partition = backlog.id().partition();
         Optional<Record> original = item.attributes().isEdited()
                 ? content(item.attributes().original().orElseGet(() -> new Place(partition, item.offset())))
                 : Optional.empty();
-        return content(item.content())
-                .map(record -> new ListedMessage(
-                        new QueuedRecord(
-                                topic,
-                                partition.partition(),
-                                item.offset(),
-                                Instant.ofEpochMilli(item.appendedAt()),
-                                record),
-                        explainer.explain(backlog, item),
-                        original));
+        return new ListedMessage(record, explainer.explain(backlog, item), original);
     }
 
     private Optional<Record> content(Place place) {

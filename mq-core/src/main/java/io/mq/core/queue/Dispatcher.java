@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.queue.LeasePlanner.Proposal;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
@@ -42,7 +43,7 @@ import java.util.stream.Collectors;
  * Distributes the messages of one topic among the members of a queue group that are waiting on this node. The
  * dispatcher only proposes lease commands, and the state machine decides who gets which message, so several nodes can
  * safely dispatch at once. Each partition has at most one lease command in flight, and that command can serve several
- * members.
+ * members. While any member has a {@link Selection}, a {@link LeasePlanner} builds the commands.
  *
  * <p>Thread-safe: all work is serialized through {@link SerialQueueExecutor}.
  */
@@ -66,8 +67,12 @@ final class Dispatcher {
     private final Set<Member> members = new LinkedHashSet<>();
 
     private final Map<Integer, Source> sources = new HashMap<>();
-    private Topic topic;
+    private final Map<QueueId, LeasePlanner> planners = new HashMap<>();
+    private volatile Topic topic;
     private int firstPartition;
+
+    /** The number of members whose selection is not plain. */
+    private int selective;
 
     /** The dispatcher's state for one partition. */
     private static final class Source {
@@ -107,7 +112,15 @@ final class Dispatcher {
     }
 
     void add(Member member) {
-        serialExecutor.execute(() -> members.add(member));
+        serialExecutor.execute(() -> {
+            members.add(member);
+            selective += member.request.selection().isPlain() ? 0 : 1;
+        });
+    }
+
+    /** Runs a task, followed by a step, once this node has applied the topic's acknowledged changes. */
+    void whenCaughtUp(Runnable task) {
+        var unused = context.host().nearlyCaughtUp(topic).thenRunAsync(task, serialExecutor);
     }
 
     /**
@@ -120,6 +133,8 @@ final class Dispatcher {
 
     private void removeNow(Member member, Consumer<Topic> onRemoved) {
         if (members.remove(member)) {
+            selective -= member.request.selection().isPlain() ? 0 : 1;
+            planners.values().forEach(planner -> planner.remove(member));
             onLeft.accept(member);
             onRemoved.accept(topic);
         }
@@ -166,10 +181,11 @@ final class Dispatcher {
         }
         topic = present.get();
         try {
-            boolean mayComeSoon = serve(context.requireQueue(group));
+            members.forEach(Member::beginStep);
+            Predicate<Member> mayComeSoon = serve(context.requireQueue(group));
             Optional<SegmentNotCachedException> miss = findMiss();
             members.stream()
-                    .filter(member -> !member.hasLeaseInFlight && !member.idle(topic, mayComeSoon, miss))
+                    .filter(member -> !member.hasLeaseInFlight && !member.idle(topic, mayComeSoon.test(member), miss))
                     .toList()
                     .forEach(member -> removeNow(member, last -> {}));
         } catch (RuntimeException e) {
@@ -178,10 +194,10 @@ final class Dispatcher {
     }
 
     /**
-     * Proposes leases for the waiting members. Returns true if a partition with available messages has a lease command
-     * in flight. In that case, members that got nothing may be served as soon as that command completes.
+     * Proposes leases for the waiting members. Returns a test for whether a member that got nothing may be served soon,
+     * because a partition with available messages has a lease command in flight or is still being searched.
      */
-    private boolean serve(GroupSettings settings) {
+    private Predicate<Member> serve(GroupSettings settings) {
         List<Offer> offers = offers(settings.retries());
         if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
             List<MemberCredit> withCredit = members.stream()
@@ -190,14 +206,22 @@ final class Dispatcher {
                     .filter(credit -> credit.messages() > 0)
                     .collect(Collectors.toCollection(ArrayList::new));
             for (Offer offer : offers) {
-                List<MemberCredit> chosen =
-                        offer.source.isBusy || withCredit.isEmpty() ? List.of() : choose(offer, withCredit, settings);
-                if (!chosen.isEmpty()) {
-                    lease(offer, chosen, settings.retries());
+                if (offer.source.isBusy || withCredit.isEmpty()) {
+                    continue;
+                }
+                if (selective > 0) {
+                    leaseSelected(offer, withCredit, settings.retries());
+                } else {
+                    leaseOldest(offer, choose(offer, withCredit, settings), settings.retries());
                 }
             }
         }
-        return offers.stream().anyMatch(offer -> offer.source.isBusy);
+        if (selective > 0) {
+            return member -> offers.stream()
+                    .anyMatch(offer -> !member.exhaustedPartitions.get(offer.queue.partition().partition()));
+        }
+        boolean isBusy = offers.stream().anyMatch(offer -> offer.source.isBusy);
+        return member -> isBusy;
     }
 
     /**
@@ -225,10 +249,12 @@ final class Dispatcher {
                         fairShare(backlog.id(), summary));
                 boolean isBackingOff =
                         source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
-                if (offer.messages() == 0) {
+                boolean hasMessages = offer.messages() > 0
+                        || (selective > 0 && summary.blocked() > 0 && summary.leased() > 0 && summary.allowance() > 0);
+                if (!hasMessages) {
                     source.download = null;
                 }
-                if (!isBackingOff && context.memory().mayLease(summary) && (offer.messages() > 0 || summary.isDue())) {
+                if (!isBackingOff && context.memory().mayLease(summary) && (hasMessages || summary.isDue())) {
                     offers.add(offer);
                 }
             });
@@ -280,22 +306,38 @@ final class Dispatcher {
         return isOverdue && leastLoaded.isNewBatch() ? List.of(leastLoaded.holdingNothing()) : List.of();
     }
 
-    private void lease(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {
+    private void leaseSelected(Offer offer, List<MemberCredit> withCredit, RetryPolicy retries) {
+        LeasePlanner planner = planners.computeIfAbsent(offer.queue, queue -> new LeasePlanner(context, queue, this::wake));
+        offer.source.download = null;
+        backlog(offer.queue)
+                .flatMap(backlog -> planner.propose(topic, backlog, offer.backlogSummary, withCredit, retries))
+                .ifPresent(proposal -> {
+                    track(offer, proposal, List.copyOf(withCredit));
+                    withCredit.removeIf(credit -> credit.member().hasLeaseInFlight);
+                });
+    }
+
+    private void leaseOldest(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {
+        if (chosen.isEmpty()) {
+            return;
+        }
         List<LeaseDemand> demands = new ArrayList<>();
         int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
         for (MemberCredit credit : chosen) {
-            Member member = credit.member();
             // Let the last member take all remaining messages, up to its credit. The exact number of ready messages is
             // not known until the command is applied.
             boolean takesAll = demands.size() == chosen.size() - 1;
-            int share = takesAll ? credit.messages() : Math.min(credit.messages(), shareMax);
-            Lease lease = new Lease(
-                    context.random().nextLong(),
-                    member.id,
-                    member.request.name(),
-                    member.lease().toMillis());
-            demands.add(new LeaseDemand(
-                    lease, share, credit.bytes(), credit.held(), credit.isNewBatch(), member.request.takesKeyRuns()));
+            demands.add(credit.demand(takesAll ? credit.messages() : Math.min(credit.messages(), shareMax)));
+        }
+        track(offer, new Proposal(chosen, demands, submit(offer, demands, retries)), chosen);
+    }
+
+    /** @param affected the members to notify if the command fails */
+    private void track(Offer offer, Proposal proposal, List<MemberCredit> affected) {
+        List<MemberCredit> chosen = proposal.chosen();
+        List<LeaseDemand> demands = proposal.demands();
+        for (MemberCredit credit : chosen) {
+            Member member = credit.member();
             member.hasLeaseInFlight = true;
             members.remove(member);
             members.add(member);
@@ -303,7 +345,7 @@ final class Dispatcher {
         offer.source.isBusy = true;
         offer.source.noEligibleMemberSince = OptionalLong.empty();
         firstPartition = offer.queue.partition().partition() + 1;
-        var unused = submit(offer, demands, retries)
+        var unused = proposal.result()
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             offer.source.isBusy = false;
@@ -327,8 +369,7 @@ final class Dispatcher {
                                         CompletableFuture.completedFuture(null));
                             } else {
                                 failed(
-                                        offer,
-                                        chosen,
+                                        offer, affected,
                                         demands,
                                         Failures.toBrokerException(failure, "messages cannot be leased"));
                             }

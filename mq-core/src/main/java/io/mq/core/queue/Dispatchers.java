@@ -47,6 +47,7 @@ public final class Dispatchers {
             throw closeReason;
         }
         config.requireCapacity(members);
+        member.reserveMemory(topic);
         Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
                         member.request.group(),
@@ -71,6 +72,7 @@ public final class Dispatchers {
         Map<String, Served> groups = byTopic.get(topicId);
         Served served = groups.get(member.request.group());
         served.members.remove(member);
+        member.releaseMemory();
         members--;
         if (served.members.isEmpty()) {
             groups.remove(served.group);

@@ -74,11 +74,11 @@ final class Explainer {
 
     /** Explains a message that the queue has not read from the log yet. */
     private Explanation ahead(Backlog backlog, long offset) {
-        return context.intake().read(topic, backlog.id(), offset, 1).arrivals().stream()
-                .findAny()
-                .flatMap(backlog::blocked)
-                .map(item -> explain(backlog, item))
-                .orElseGet(() -> Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog)));
+        return context.intake().preview(topic, backlog, offset)
+                .map(item -> item.status() == Status.BLOCKED
+                        ? explain(backlog, item)
+                        : Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog, item)))
+                .orElseGet(() -> ended(DeliveryState.FILTERED));
     }
 
     private Explanation inLog(Place place, GroupOffset committed, List<MemberDescription> readers) {
@@ -205,7 +205,7 @@ final class Explainer {
                                         .map(lease ->
                                                 ", since its lease to '%s' has expired".formatted(lease.consumerId()))
                                         .orElse(""),
-                                whyNotYet(backlog));
+                                whyNotYet(backlog, item));
             case LEASED ->
                 "The message is leased to '%s' until %s, for %s."
                         .formatted(item.lease().orElseThrow().consumerId(), time, attempt);
@@ -254,20 +254,37 @@ final class Explainer {
                 .orElse("its consumer requested it");
     }
 
-    private String whyNotYet(Backlog backlog) {
+    private String whyNotYet(Backlog backlog, Item item) {
         List<Membership> streams = dispatchers
                 .streams(group)
                 .filter(stream -> stream.request.topic().equals(topic.name()))
                 .toList();
+        List<Membership> matching = matching(streams, backlog, item);
+        if (matching.isEmpty() && !streams.isEmpty()) {
+            return "But no connected consumer's selector matches it, so it stays in the queue.";
+        }
         return Pauses.of(context, topic, backlog)
                 .map(pause -> "But " + pause + ".")
                 .orElseGet(() -> {
                     if (streams.isEmpty()) {
                         return "No worker is connected; a receive call will return it after the earlier messages.";
                     }
-                    return streams.stream().anyMatch(Membership::hasCredit)
+                    return matching.stream().anyMatch(Membership::hasCredit)
                             ? "It will be delivered after the earlier messages."
                             : "The connected workers have no credit left, or have reached their prefetch limit.";
                 });
+    }
+
+    private List<Membership> matching(List<Membership> streams, Backlog backlog, Item item) {
+        if (streams.stream().allMatch(stream -> stream.request.selection().selector().isAll())
+                || context.records().isDamaged(item.content())) {
+            return streams;
+        }
+        return context.records().content(topic, item.content())
+                .map(record -> QueuedRecord.of(topic, backlog, item, record))
+                .map(message -> streams.stream()
+                        .filter(stream -> message.matches(stream.request.selection().selector(), item.attempts() + 1))
+                        .toList())
+                .orElse(streams);
     }
 }

@@ -1,5 +1,9 @@
 package io.mq.core.queue;
 
+import io.mq.core.backlog.Backlog;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
@@ -33,11 +37,17 @@ final class Intake {
     /** The number of blocked messages in a partition at which the queue stops reading ahead. */
     static final int BLOCKED_MAX = 10_000;
 
+    /** The number of ready messages in a partition at which the queue stops looking for a match of a selector. */
+    static final int UNWANTED_MAX = 100_000;
+
     private static final int READ_BYTES_MAX = 1 << 20;
 
     private final StateView state;
     private final StoredRecords records;
     private final StateMemory memory;
+
+    /** The queues in which a consumer on this node wants none of the messages read so far. */
+    private final Set<QueueId> searching = ConcurrentHashMap.newKeySet();
 
     Intake(StateView state, StoredRecords records, StateMemory memory) {
         this.state = state;
@@ -53,6 +63,24 @@ final class Intake {
     int capacity(QueueId queue, BacklogSummary summary) {
         long capacity = Math.min(unread(queue, summary.next()), QueueContext.MESSAGES_MAX);
         return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
+    }
+
+    /** Like {@link #capacity}, for messages that possibly no consumer wants. They get only the memory for read-ahead. */
+    int searchCapacity(QueueId queue, BacklogSummary summary) {
+        int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
+        return Math.max(0, Math.min(capacity(queue, summary), readyMax - summary.ready()));
+    }
+
+    void setSearching(QueueId queue, boolean isSearching) {
+        if (isSearching) {
+            searching.add(queue);
+        } else {
+            searching.remove(queue);
+        }
+    }
+
+    boolean isSearching(QueueId queue) {
+        return searching.contains(queue);
     }
 
     /**
@@ -93,7 +121,12 @@ final class Intake {
         }
     }
 
-    Admission read(Topic topic, QueueId queue, long from, int count) {
+    /** Predicts the state of a message that the queue has not read yet. Returns empty if the queue will drop it. */
+    Optional<Item> preview(Topic topic, Backlog backlog, long offset) {
+        return read(topic, backlog.id(), offset, 1).arrivals().stream().findAny().map(backlog::preview);
+    }
+
+    private Admission read(Topic topic, QueueId queue, long from, int count) {
         Filter filter = state.filter(queue.group());
         MessageDigest digest = sha256();
         List<Arrival> arrivals = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.filter.Filter;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
@@ -11,25 +12,26 @@ import java.util.regex.Pattern;
 /**
  * One page of a queue group's messages in a given state, ordered by partition and offset.
  *
- * @param nextToken the token for the next page, or the empty string after the last page. A search can return an empty
- *     page that is not the last.
+ * @param nextToken the token for the next page, or the empty string after the last page. An empty page need not
+ *     be the last.
  */
 public record Listing(List<ListedMessage> messages, String nextToken) {
     /**
      * A request for one page.
      *
+     * @param state {@code READY} stands for all messages that wait for a consumer: ready, blocked and unread
      * @param search text that must occur in the payload, key, a header or the failure reason; empty to match all
      * @param size the page size; 0 means 100
      * @param token the {@code nextToken} of the previous page; empty for the first page
      */
-    public record Request(DeliveryState state, String search, FailureFilter failure, int size, String token) {
+    public record Request(DeliveryState state, String search, FailureFilter failure, Filter selector, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
         public Request {
-            if (state == DeliveryState.READY || statusesOf(state).isEmpty()) {
+            if (statusesOf(state).isEmpty()) {
                 throw Bounds.invalid(
                         "state",
-                        "must be leased, delayed, blocked, parked or dead; read the topic to see other messages");
+                        "must be ready, leased, delayed, blocked, parked or dead; read the topic to see other messages");
             }
             if (search.length() > 256) {
                 throw Bounds.invalid("search", "must have at most 256 characters");
@@ -41,9 +43,17 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
             this(state, search, FailureFilter.ANY, size, token);
         }
 
+        public Request(DeliveryState state, String search, FailureFilter failure, int size, String token) {
+            this(state, search, failure, Filter.ALL, size, token);
+        }
+
+        public Request withSelector(String text) {
+            return new Request(state, search, failure, Filter.parse("selector", text), size, token);
+        }
+
         static List<Status> statusesOf(DeliveryState state) {
             return Arrays.stream(Status.values())
-                    .filter(status -> status.deliveryState() == state)
+                    .filter(status -> status.deliveryState() == state || (state == DeliveryState.READY && status == Status.BLOCKED))
                     .toList();
         }
 

@@ -1,5 +1,8 @@
 package io.mq.core.queue;
 
+import io.mq.core.filter.Filter;
+import io.mq.core.command.LeaseCommand.Lease;
+import java.util.BitSet;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
@@ -23,6 +26,11 @@ abstract class Member {
      */
     boolean hasLeaseInFlight;
 
+    /** The partitions in which the {@link LeasePlanner} has found nothing for this member's current request. */
+    final BitSet exhaustedPartitions = new BitSet();
+
+    private long reservedBytes;
+
     Member(QueueContext context, WorkRequest request) {
         this.context = context;
         this.request = request;
@@ -38,6 +46,33 @@ abstract class Member {
         MemberCredit holdingNothing() {
             return new MemberCredit(member, messages, bytes, 0, isNewBatch);
         }
+
+        LeaseDemand demand(int messagesMax) {
+            Lease lease = new Lease(member.context.random().nextLong(), member.id, member.request.name(), member.lease().toMillis());
+            return new LeaseDemand(lease, messagesMax, bytes, held, isNewBatch, member.request.takesKeyRuns());
+        }
+    }
+
+    /** Reserves the memory for the member's selector, or throws {@code LIMIT_REACHED}. */
+    final void reserveMemory(Topic topic) {
+        Filter selector = request.selection().selector();
+        reservedBytes = selector.isAll() ? 0 : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.EMPTY_HEAP_BYTES;
+        context.memory().reserveSelection(reservedBytes);
+    }
+
+    final void releaseMemory() {
+        context.memory().chargeSelections(-reservedBytes);
+    }
+
+    /** Called before the dispatcher looks for messages, and so before each call to {@link #idle}. */
+    void beginStep() {}
+
+    /**
+     * Called while the isolation of a suspected poison message keeps messages from this member. Returns true if the
+     * messages that it holds evidently do not crash it, so that they need not count.
+     */
+    boolean hasSurvived(int held, boolean isLastAttempt) {
+        return false;
     }
 
     abstract MemberCredit credit(Topic topic);
@@ -50,7 +85,8 @@ abstract class Member {
     /**
      * Called when the dispatcher has nothing to lease to this member at the moment.
      *
-     * @param mayComeSoon true if a partition has messages, but must first complete its current lease command
+     * @param mayComeSoon true if a partition has messages, but must first complete its current lease command or
+     *     test them against the selector
      * @param miss present if a partition has messages that must first be downloaded from tiered storage
      * @return true to keep waiting, false to be removed from the dispatcher
      */

@@ -37,6 +37,12 @@ public final class Membership extends Member {
      */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
+    /**
+     * How long the isolation of poison messages may delay a member with key affinity. Such a member may be waiting for
+     * more messages before it settles any.
+     */
+    private static final Duration ISOLATION_WAIT = Duration.ofSeconds(1);
+
     private final Worker worker;
     private final OptionalInt prefetch;
     private final Instant joinedAt;
@@ -53,7 +59,29 @@ public final class Membership extends Member {
     private volatile Dispatcher dispatcher;
     private volatile boolean hasCredit = true;
 
-    private record Suspect(int partition, long offset, long leaseId, int heldMax) {}
+    private boolean hasLeaseFailed;
+
+    /** The drain in progress, or null. */
+    private Drain drain;
+
+    /** Null unless isolation has kept messages from this member since its last lease. */
+    private Stall stall;
+
+    private record Suspect(int partition, long offset, long leaseId, int heldMax, boolean isLastAttempt) {}
+
+    private record Stall(int held, long sinceNanos) {}
+
+    private static final class Drain {
+        final Runnable onDone;
+        final long startNanos;
+        boolean wasBusy;
+        boolean hasLeased;
+
+        Drain(Runnable onDone, long startNanos) {
+            this.onDone = onDone;
+            this.startNanos = startNanos;
+        }
+    }
 
     /** How a stream ended, which determines what happens to its leased messages. */
     public enum LeaveReason {
@@ -80,6 +108,23 @@ public final class Membership extends Member {
     /** Signals that the worker can accept more messages. */
     public void resume() {
         dispatcher.wake();
+    }
+
+    /**
+     * Reports when the worker has used its credit or received all messages that are ready. Until then, the worker must
+     * call {@link #resume} whenever it stops being {@linkplain Worker#isBusy busy}. Only one drain may be in progress.
+     *
+     * @param onDone runs like a method of {@link Worker}, while no message is on its way to the worker
+     */
+    public void drain(Runnable onDone) {
+        dispatcher.whenCaughtUp(() -> {
+            exhaustedPartitions.clear();
+            drain = new Drain(onDone, nanoTime());
+        });
+    }
+
+    private long nanoTime() {
+        return context.delivery().nanoClock().getAsLong();
     }
 
     public void leave(LeaveReason leaveReason) {
@@ -134,12 +179,31 @@ public final class Membership extends Member {
         suspects.removeIf(suspect -> !holds(topic, suspect));
         int heldMax = prefetch.orElseGet(
                 () -> context.state().settings(request.group()).prefetch());
-        for (Suspect suspect : suspects) {
-            heldMax = Math.min(heldMax, suspect.heldMax);
-        }
         int capacity = Math.min(Math.min(worker.availableCredit(), heldMax - held), QueueContext.MESSAGES_MAX);
-        hasCredit = capacity > 0;
-        return new MemberCredit(this, capacity, BYTES_MAX, held, true);
+        int isolated = capacity;
+        for (Suspect suspect : suspects) {
+            isolated = Math.min(isolated, suspect.heldMax - held);
+        }
+        boolean isExempt = capacity > 0
+                && isolated <= 0
+                && request.selection().hasKeyAffinity()
+                && hasSurvived(held, suspects.stream().anyMatch(Suspect::isLastAttempt));
+        hasCredit = isExempt || isolated > 0;
+        return new MemberCredit(this, isExempt ? capacity : isolated, BYTES_MAX, held, true);
+    }
+
+    @Override
+    boolean hasSurvived(int held, boolean isLastAttempt) {
+        if (stall == null || stall.held != held) {
+            stall = new Stall(held, nanoTime());
+        }
+        long stalledNanos = nanoTime() - stall.sinceNanos;
+        boolean hasWaited = stalledNanos > ISOLATION_WAIT.toNanos();
+        // A consumer normally drains when it has nothing left to process. A wrong guess on the last attempt could
+        // dead-letter a harmless message, so that case needs both signs.
+        boolean hasAsked = drain != null && !drain.hasLeased;
+        boolean isIdle = isLastAttempt ? hasWaited && hasAsked : hasWaited || hasAsked;
+        return (isIdle && request.selection().hasKeyAffinity()) || stalledNanos > lease().toNanos();
     }
 
     private boolean holds(Topic topic, Suspect suspect) {
@@ -153,20 +217,26 @@ public final class Membership extends Member {
 
     @Override
     void leased(Topic topic, LeasedBatch.Share share) {
+        hasLeaseFailed = false;
         if (share.granted().isEmpty()) {
             return;
+        }
+        stall = null;
+        if (drain != null) {
+            drain.hasLeased = true;
         }
         int partition = share.queue().partition().partition();
         partitions.add(partition);
         share.granted().stream()
                 .filter(each -> each.heldMax() < Integer.MAX_VALUE)
-                .forEach(each -> suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax())));
+                .forEach(each -> suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone())));
         worker.take(leasedBatch(topic, List.of(share)));
     }
 
     /** Ends the stream only on a permanent failure. A stream survives an election or a full disk. */
     @Override
     void leaseFailed(BrokerException reason) {
+        hasLeaseFailed = true;
         Kind kind = reason.reason().kind();
         if (kind == Kind.DATA_LOSS || kind == Kind.INTERNAL || reason.reason() == Reason.JOURNAL_FAILED) {
             dispatcher.remove(this, topic -> end(topic, reason));
@@ -174,7 +244,24 @@ public final class Membership extends Member {
     }
 
     @Override
+    void beginStep() {
+        if (drain != null) {
+            // A worker that becomes free in the middle of a step may have been passed over.
+            drain.wasBusy = worker.isBusy();
+        }
+    }
+
+    @Override
     boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss) {
+        if (drain == null || drain.wasBusy || worker.isBusy()) {
+            return true;
+        }
+        boolean mayRecover = (hasLeaseFailed || miss.isPresent()) && nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
+        if (!(mayComeSoon || mayRecover) || credit(topic).messages() <= 0) {
+            drain.onDone.run();
+            drain = null;
+            hasLeaseFailed = false;
+        }
         return true;
     }
 

@@ -48,15 +48,26 @@ final class Pauses {
             return Optional.of(MEMORY
                     + "; the partition resumes when its %d leased messages are settled".formatted(summary.leased()));
         }
-        if (summary.ready() > 0 || unread == 0) {
+        if (unread == 0 || (summary.ready() > 0 && !context.intake().isSearching(backlog.id()))) {
             return Optional.empty();
         }
         if (summary.blocked() >= Intake.BLOCKED_MAX) {
             return Optional.of(blocked(backlog, summary, unread));
         }
+        if (summary.ready() > 0 && context.intake().searchCapacity(backlog.id(), summary) == 0) {
+            return Optional.of(unwanted(summary, unread));
+        }
         return context.memory().isShort() && context.intake().capacity(backlog.id(), summary) == 0
                 ? Optional.of(MEMORY + "; settle, redrive or skip some messages, or raise the limit")
                 : Optional.empty();
+    }
+
+    private static String unwanted(BacklogSummary summary, long unread) {
+        String limit = summary.ready() >= Intake.UNWANTED_MAX
+                ? "at " + Intake.UNWANTED_MAX
+                : "because this node's queues use half of mq.queues.state-bytes-max";
+        return "a consumer's selector matches none of the %d ready messages, and reading stops %s, so the next %d wait even if they match; consume or skip the ready messages"
+                .formatted(summary.ready(), limit, unread);
     }
 
     private static String blocked(Backlog backlog, BacklogSummary summary, long unread) {

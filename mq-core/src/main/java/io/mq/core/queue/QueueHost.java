@@ -45,6 +45,9 @@ public interface QueueHost {
     /** Throws if a producer would not be allowed to publish this record to the topic. */
     void requirePublishable(Topic topic, Record record);
 
+    /** Fails with {@code UPGRADE_UNFINISHED} unless all shards have this feature level. */
+    CompletableFuture<Void> requireLevel(int level);
+
     boolean leads(Topic topic, int partition);
 
     /** Looks up a topic, including a new topic whose creation this node has not applied yet. */

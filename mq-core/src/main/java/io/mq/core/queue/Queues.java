@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Claim;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
@@ -118,6 +119,12 @@ public final class Queues {
     }
 
     private CompletableFuture<Topic> begin(WorkRequest request) {
+        return request.selection().isPlain()
+                ? beginGroup(request)
+                : context.host().requireLevel(FeatureLevels.RELEASE_0_4).thenCompose(done -> beginGroup(request));
+    }
+
+    private CompletableFuture<Topic> beginGroup(WorkRequest request) {
         // Another node may just have stored the claim that a consumer names, so catch up before checking it.
         CompletableFuture<Topic> found = Claim.idIn(request.consumerId()).isEmpty()
                 ? context.host().topic(request.topic())

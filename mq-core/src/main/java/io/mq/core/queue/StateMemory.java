@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.error.Reason;
@@ -65,6 +66,9 @@ public final class StateMemory {
      */
     private static final int SCHEDULED_PERCENT = 50;
 
+    /** The percentage of the limit that the selectors of consumers and their indexes may use. */
+    private static final int SELECTIONS_PERCENT = 25;
+
     static final int OPEN_ASSURED = 100;
 
     private final StateView state;
@@ -84,6 +88,7 @@ public final class StateMemory {
 
     private volatile Footprint measured = Footprint.NONE;
     private volatile long scheduledBytes;
+    private final AtomicLong selectionBytes = new AtomicLong();
 
     /** @param account the memory account, whose limit is {@code mq.queues.state-bytes-max} */
     public StateMemory(StateView state, MemoryAccount account) {
@@ -99,7 +104,7 @@ public final class StateMemory {
             appliedBefore = everClaimed.minus(claimed);
         }
         scheduledBytes = state.scheduledBytes();
-        Footprint found = state.backlogFootprint().plus(Footprint.of(scheduledBytes));
+        Footprint found = state.backlogFootprint().plus(Footprint.of(scheduledBytes + selectionBytes.get()));
         account.charge(found.used() - measured.used());
         measured = found;
         synchronized (this) {
@@ -151,6 +156,25 @@ public final class StateMemory {
                     "scheduled messages may use half of the share; wait until some are due, cancel some");
         }
         requireBelow(FULL_PERCENT);
+    }
+
+    boolean hasRoomForSelections(long bytes) {
+        return selectionBytes.get() + bytes <= percent(SELECTIONS_PERCENT);
+    }
+
+    void reserveSelection(long bytes) {
+        if (bytes > 0 && !hasRoomForSelections(bytes)) {
+            throw account.refusal(
+                    Reason.LIMIT_REACHED, "the selectors of consumers may use a quarter of the share; close some consumers, shorten their selectors");
+        }
+        chargeSelections(bytes);
+    }
+
+    /** @param bytes negative to release memory */
+    void chargeSelections(long bytes) {
+        if (bytes != 0) {
+            selectionBytes.addAndGet(bytes);
+        }
     }
 
     void requireMemoryToEdit() {

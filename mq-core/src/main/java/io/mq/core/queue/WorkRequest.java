@@ -25,6 +25,7 @@ public record WorkRequest(
         StartPosition start,
         Optional<Duration> lease,
         boolean takesKeyRuns,
+        Selection selection,
         Runnable permissionCheck) {
     public WorkRequest {
         Names.requireValid("consumer_group", group, Names.CHARS_MAX);
@@ -43,7 +44,7 @@ public record WorkRequest(
             StartPosition start,
             Optional<Duration> lease,
             boolean takesKeyRuns) {
-        this(topic, group, consumerId, client, start, lease, takesKeyRuns, () -> {});
+        this(topic, group, consumerId, client, start, lease, takesKeyRuns, Selection.PLAIN, () -> {});
     }
 
     /** Creates the request for a single receive call. */
@@ -52,7 +53,11 @@ public record WorkRequest(
     }
 
     public WorkRequest withPermissionCheck(Runnable check) {
-        return new WorkRequest(topic, group, consumerId, client, start, lease, takesKeyRuns, check);
+        return new WorkRequest(topic, group, consumerId, client, start, lease, takesKeyRuns, selection, check);
+    }
+
+    public WorkRequest withSelection(Selection wanted) {
+        return new WorkRequest(topic, group, consumerId, client, start, lease, takesKeyRuns || wanted.hasKeyAffinity(), wanted, permissionCheck);
     }
 
     String name() {

@@ -16,6 +16,11 @@ public interface Worker {
      */
     int availableCredit();
 
+    /** Returns whether a batch is still being sent, or the worker has credit that it cannot use at the moment. */
+    default boolean isBusy() {
+        return false;
+    }
+
     /** Passes a leased batch to the worker, which must either open or release it. */
     void take(LeasedBatch leasedBatch);
 

@@ -1,5 +1,6 @@
 package io.mq.grpc.consume;
 
+import io.mq.proto.Drained;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
@@ -34,6 +35,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private final ConsumeConfig config;
     private final String client;
     private final ConsumerCredit credit = new ConsumerCredit();
+    private final CompletableFuture<Void> hasJoined = new CompletableFuture<>();
 
     /** Null until the first request arrives. */
     private ConsumeInit init;
@@ -52,6 +54,10 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
      */
     private int unread;
 
+    /** Completes when the worker has joined and all settle requests so far have been answered. */
+    private CompletableFuture<Void> earlierRequests = hasJoined;
+
+    private boolean isDrainPending;
     private boolean isReading;
     private boolean isHalfClosed;
 
@@ -84,12 +90,14 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         switch (request.getRequestCase()) {
             case INIT -> begin(request.getInit());
             case CREDIT -> {
+                requireNoDrain("credit");
                 credit.add(request.getCredit());
                 resume();
             }
+            case DRAIN -> requestDrain();
             case SETTLE -> settle(request.getSettle().getSettlementsList());
-            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, DRAIN, REQUEST_NOT_SET ->
-                throw Bounds.invalid("request", "must be one of init, credit and settle when ack_mode is QUEUE");
+            case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
+                throw Bounds.invalid("request", "must be one of init, credit, drain and settle when ack_mode is QUEUE");
         }
     }
 
@@ -110,7 +118,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private void settle(List<Settlement> settlements) {
         int weight = 1 + settlements.size();
         settling += weight;
-        var unused = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
+        CompletableFuture<?> answered = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             settling -= weight;
@@ -124,6 +132,22 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                             }
                         },
                         loop);
+        earlierRequests = CompletableFuture.allOf(earlierRequests, answered);
+    }
+
+    private void requestDrain() {
+        ConsumeMessages.require(init.getPrefetch() == 0, "drain", "applies only to credit; set prefetch to 0");
+        requireNoDrain("drain");
+        isDrainPending = true;
+        var unused = earlierRequests.thenRun(() -> drain(() -> {
+            isDrainPending = false;
+            credit.clear();
+            sendResponse(ConsumeResponse.newBuilder().setDrained(Drained.getDefaultInstance()));
+        }));
+    }
+
+    private void requireNoDrain(String field) {
+        ConsumeMessages.require(!isDrainPending, field, "was sent during a drain; wait for the drained response");
     }
 
     private void sendResponse(ConsumeResponse.Builder response) {
@@ -138,6 +162,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                 call.onNext(ConsumeMessages.heartbeat(Map.of()));
             }
         }));
+        hasJoined.complete(null);
     }
 
     @Override
@@ -154,12 +179,9 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     @Override
     void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         if (!messages.isEmpty()) {
-            credit.take(
-                    messages.size(),
-                    messages.stream()
-                            .mapToLong(leased -> leased.message().record().sizeInBytes())
-                            .sum());
-            sendResponse(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease())));
+            long bytes = messages.stream().mapToLong(leased -> leased.message().record().sizeInBytes()).sum();
+            credit.take(messages.size(), bytes);
+            sendResponse(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease()).toBuilder().setCreditBytes(bytes)));
         }
     }
 

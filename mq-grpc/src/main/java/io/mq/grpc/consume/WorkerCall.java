@@ -24,6 +24,8 @@ import java.util.concurrent.ScheduledExecutorService;
  * <p>Confined to the call's event loop, except for the methods of {@link Worker}.
  */
 abstract class WorkerCall<A> implements Worker {
+    private static final int PAUSED = -1;
+
     final Session session;
     final ServerCallStreamObserver<A> call;
     final Executor loop;
@@ -42,7 +44,10 @@ abstract class WorkerCall<A> implements Worker {
     /** True from the moment that the dispatcher hands over a leased batch until the batch is passed to gRPC. */
     private volatile boolean isSending;
 
+    /** The worker's credit, or {@link #PAUSED} while the socket or a quota keeps it from being used. */
     private volatile int capacity;
+
+    private boolean isDraining;
 
     WorkerCall(
             Session authenticated,
@@ -96,7 +101,7 @@ abstract class WorkerCall<A> implements Worker {
      */
     final void resume() {
         updateCapacity();
-        if (capacity > 0) {
+        if (capacity > 0 || isDraining) {
             membership.resume();
         }
     }
@@ -104,7 +109,33 @@ abstract class WorkerCall<A> implements Worker {
     private void updateCapacity() {
         boolean isOpen =
                 membership != null && !hasEnded() && outbound.isFree() && !throttle.isPausing() && call.isReady();
-        capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : 0;
+        capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : PAUSED;
+    }
+
+    /**
+     * Sends the messages that are ready, within the credit. The worker must have joined.
+     *
+     * @param dropCredit runs after the last of those messages, before any further message is leased
+     */
+    final void drain(Runnable dropCredit) {
+        isDraining = true;
+        updateCapacity();
+        membership.drain(() -> {
+            isSending = true;
+            loop.execute(() -> {
+                isDraining = false;
+                if (!hasEnded()) {
+                    dropCredit.run();
+                }
+                updateCapacity();
+                isSending = false;
+            });
+        });
+    }
+
+    @Override
+    public final boolean isBusy() {
+        return isSending || capacity == PAUSED;
     }
 
     void drained() {
@@ -114,7 +145,7 @@ abstract class WorkerCall<A> implements Worker {
 
     @Override
     public final int availableCredit() {
-        return isSending ? 0 : capacity;
+        return isSending ? 0 : Math.max(0, capacity);
     }
 
     @Override

@@ -48,6 +48,11 @@ public final class ConsumerCredit {
         return bytes;
     }
 
+    public void clear() {
+        messages = 0;
+        bytes = 0;
+    }
+
     public void take(int someMessages, long someBytes) {
         messages -= someMessages;
         bytes -= someBytes;

@@ -30,7 +30,7 @@ public final class BacklogMessages {
                 QueueMessages.constant("state", request.getState(), DeliveryState.values()),
                 request.getSearch(),
                 request.getPageSize(),
-                request.getPageToken());
+                request.getPageToken()).withSelector(request.getSelector());
     }
 
     public static RedriveRequest request(io.mq.proto.RedriveRequest request) {

@@ -1,5 +1,6 @@
 package io.mq.grpc.wire;
 
+import io.mq.core.queue.Selection;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.queue.LeasedMessage;
@@ -33,7 +34,7 @@ public final class QueueMessages {
                 request.getConsumerGroup(),
                 request.getConsumerId(),
                 client,
-                Times.optional("lease", request.hasLease(), request.getLease()));
+                Times.optional("lease", request.hasLease(), request.getLease())).withSelection(Selection.parse(request.getSelector(), request.getPriorityOrder(), false));
     }
 
     public static WorkRequest request(ConsumeInit init, String client) {
@@ -49,7 +50,7 @@ public final class QueueMessages {
                 client,
                 StartPositions.of("start", init.getStart()),
                 Times.optional("lease", init.hasLease(), init.getLease()),
-                init.getKeyRuns());
+                init.getKeyRuns()).withSelection(Selection.parse(init.getSelector(), init.getPriorityOrder(), init.getKeyAffinity()));
     }
 
     public static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {

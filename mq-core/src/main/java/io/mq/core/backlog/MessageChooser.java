@@ -1,0 +1,156 @@
+package io.mq.core.backlog;
+
+import io.mq.core.message.RetryPolicy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import io.mq.core.command.LeaseCommand.Choice;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import java.util.function.LongPredicate;
+
+/**
+ * Chooses the messages that one lease command names, for one member after another. No message is chosen twice. Valid
+ * only within {@link Lookahead#choose}.
+ */
+public final class MessageChooser {
+    private final Slots slots;
+    private final KeyOrder order;
+    private final long next;
+    private final Map<Long, Slot> arrivals;
+    private final Map<Long, Slot> firstArrivalByKey = new HashMap<>();
+    private final Set<Slot> taken = new HashSet<>();
+
+    /** For each member, the last message that it holds of each key with waiting messages. Null until needed. */
+    private Map<Long, List<Slot>> lastHeldByMember;
+
+    /** Why no further message was chosen. */
+    public enum Stop {
+        NO_MATCH,
+        FULL,
+        /** The next message may have crashed its last consumer, and the member holds too many others. */
+        SUSPECT,
+        /** Like {@link #SUSPECT}, and the message has only one attempt left. */
+        LAST_ATTEMPT
+    }
+
+    /** @param keys the digests of the chosen messages' keys */
+    public record Result(List<Choice> choices, Set<Long> keys, Stop stop) {}
+
+    /** @param arrivals temporary slots for the messages from offset {@code next} on, in offset order */
+    MessageChooser(Slots slots, KeyOrder order, long next, Map<Long, Slot> arrivals) {
+        this.slots = slots;
+        this.order = order;
+        this.next = next;
+        this.arrivals = arrivals;
+        Map<Long, Slot> lastByKey = new HashMap<>();
+        for (Slot slot : arrivals.values()) {
+            Slot before = slot.key == Slot.NO_KEY ? null : lastByKey.put(slot.key, slot);
+            if (before != null) {
+                before.nextOfKey = slot;
+            } else if (order.firstOf(slot.key).isPresent()) {
+                firstArrivalByKey.put(slot.key, slot);
+            } else {
+                slot.status = Status.READY;
+            }
+        }
+    }
+
+    /**
+     * @param matches the messages that the member wants, in the order in which it wants them
+     * @param mayStartKey tests whether the member may take a ready message with this key
+     * @param continuesHeldKeys whether the member takes the successors of messages that it already holds
+     */
+    public Result choose(
+            LeaseDemand demand, RetryPolicy retries, RankedOffsets matches, LongPredicate mayStartKey, boolean continuesHeldKeys) {
+        LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
+        List<Choice> choices = new ArrayList<>();
+        Set<Long> keys = new HashSet<>();
+        // Maps the position of each blocked message that the member could take to its predecessor's offset.
+        NavigableMap<Long, Long> successors = new TreeMap<>();
+        if (continuesHeldKeys) {
+            lastHeldBy(demand.lease().memberId()).forEach(held -> addSuccessor(held, matches, successors));
+        }
+        long ready = nextReady(matches, 0, mayStartKey);
+        while (ready != RankedOffsets.NONE || !successors.isEmpty()) {
+            long position = successors.isEmpty() ? ready : Math.min(ready, successors.firstKey());
+            Slot slot = find(RankedOffsets.offsetOf(position));
+            if (!limits.tryAdd(slot)) {
+                Stop isolation = slot.isAtLastRetry(retries) ? Stop.LAST_ATTEMPT : Stop.SUSPECT;
+                return new Result(choices, keys, choices.isEmpty() && demand.isNewBatch() ? isolation : Stop.FULL);
+            }
+            taken.add(slot);
+            choices.add(new Choice(slot.offset, position == ready ? Choice.NO_PREDECESSOR : successors.remove(position)));
+            if (position == ready) {
+                ready = nextReady(matches, ready + 1, mayStartKey);
+            }
+            if (slot.key != Slot.NO_KEY && demand.takesKeyRuns()) {
+                keys.add(slot.key);
+                addSuccessor(slot, matches, successors);
+            }
+        }
+        return new Result(choices, keys, choices.size() < demand.messagesMax() ? Stop.NO_MATCH : Stop.FULL);
+    }
+
+    private Slot find(long offset) {
+        return offset < next ? slots.find(offset) : arrivals.get(offset);
+    }
+
+    /** Advances through the matches and the ready messages alternately, so that it skips long runs of either. */
+    private long nextReady(RankedOffsets matches, long from, LongPredicate mayStartKey) {
+        long position = matches.ceiling(from);
+        while (position != RankedOffsets.NONE) {
+            long offset = RankedOffsets.offsetOf(position);
+            Slot slot = find(offset);
+            long step = 1;
+            if (slot != null && slot.status == Status.READY) {
+                if (!taken.contains(slot) && (slot.key == Slot.NO_KEY || mayStartKey.test(slot.key))) {
+                    return position;
+                }
+            } else if (offset < next && slot == null) {
+                matches.remove(position);
+            } else if (offset < next) {
+                Slot ready = slots.next(Status.READY, offset);
+                step = (ready == null ? next : ready.offset) - offset;
+            }
+            position = matches.ceiling(position + step);
+        }
+        return position;
+    }
+
+    private void addSuccessor(Slot slot, RankedOffsets matches, Map<Long, Long> successors) {
+        Slot successor = successorOf(slot);
+        long position = successor == null ? RankedOffsets.NONE : matches.find(successor.offset);
+        if (position != RankedOffsets.NONE) {
+            successors.put(position, slot.offset);
+        }
+    }
+
+    /** Returns the next message with the same key if it is blocked, and otherwise null. */
+    private Slot successorOf(Slot slot) {
+        Slot successor = slot.nextOfKey == null && slot.offset < next ? firstArrivalByKey.get(slot.key) : slot.nextOfKey;
+        return successor != null && successor.status == Status.BLOCKED ? successor : null;
+    }
+
+    private List<Slot> lastHeldBy(long memberId) {
+        if (lastHeldByMember == null) {
+            lastHeldByMember = new HashMap<>();
+            if (slots.count(Status.BLOCKED) > 0 || !firstArrivalByKey.isEmpty()) {
+                slots.from(Status.LEASED, 0).filter(slot -> successorOf(slot) != null).forEach(this::addLastHeld);
+            }
+        }
+        return lastHeldByMember.getOrDefault(memberId, List.of());
+    }
+
+    private void addLastHeld(Slot slot) {
+        long memberId = slot.hold.lease().memberId();
+        // A key does not continue while a redriven or prepared message is at its head.
+        if (LeaseSelection.isHeldBy(order.firstOf(slot.key).orElseThrow(), memberId)) {
+            lastHeldByMember.computeIfAbsent(memberId, first -> new ArrayList<>()).add(slot);
+        }
+    }
+}

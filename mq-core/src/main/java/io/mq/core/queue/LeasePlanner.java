@@ -1,0 +1,174 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.command.LeaseCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.MessageChooser;
+import io.mq.core.backlog.MessageChooser.Result;
+import io.mq.core.backlog.MessageChooser.Stop;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.queue.Member.MemberCredit;
+
+/**
+ * Plans the lease commands of one partition while some member has a {@link Selection}. The state machine cannot read
+ * headers, so these commands name their messages. Confined to the dispatcher's executor, and may block on the disk.
+ */
+final class LeasePlanner {
+    private final QueueContext context;
+    private final QueueId queue;
+    private final Runnable planAgain;
+    private final Map<Selection, SelectionIndex> indexes = new HashMap<>();
+
+    /** Whether a member had credit left after the last round, but no matching message. */
+    private boolean wantsMore;
+
+    /** A submitted command. Its demands are for the {@code chosen} members, in the same order. */
+    record Proposal(List<MemberCredit> chosen, List<LeaseDemand> demands, CompletableFuture<List<List<Granted>>> result) {}
+
+    /** @param planAgain requests another round, after other tasks have had their turn */
+    LeasePlanner(QueueContext context, QueueId queue, Runnable planAgain) {
+        this.context = context;
+        this.queue = queue;
+        this.planAgain = planAgain;
+    }
+
+    void remove(Member member) {
+        indexes.computeIfPresent(member.request.selection(), (selection, index) -> index.remove(member) ? null : index);
+        wantsMore = false;
+        context.intake().setSearching(queue, false);
+    }
+
+    /** Runs one round. Returns empty if no command was needed. A failure to read yields a failed proposal. */
+    Optional<Proposal> propose(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
+        Round round = new Round(topic, backlog, summary, credits, retries);
+        try {
+            CompletableFuture<List<List<Granted>>> result = round.run();
+            return round.hasSubmitted ? Optional.of(new Proposal(round.chosen, round.demands, result)) : Optional.empty();
+        } catch (BrokerException | SegmentNotCachedException e) {
+            return Optional.of(new Proposal(List.of(), List.of(), CompletableFuture.failedFuture(e)));
+        }
+    }
+
+    private final class Round {
+        final List<MemberCredit> chosen = new ArrayList<>();
+        final List<LeaseDemand> demands = new ArrayList<>();
+        boolean hasSubmitted;
+
+        private final Topic topic;
+        private final Backlog backlog;
+        private final BacklogSummary summary;
+        private final List<MemberCredit> credits;
+        private final RetryPolicy retries;
+        private final long unread;
+        private final int capacity;
+
+        /** The number of members with credit for each selection, the longest waiting first. */
+        private final Map<Selection, Integer> competitors = new LinkedHashMap<>();
+
+        private SelectionScan scan;
+        private int messagesLeft;
+
+        /** The download that some member needs, or null. It does not keep the other members from being served. */
+        private SegmentNotCachedException miss;
+
+        Round(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
+            this.topic = topic;
+            this.backlog = backlog;
+            this.summary = summary;
+            this.credits = credits;
+            this.retries = retries;
+            this.unread = context.intake().unread(queue, summary.next());
+            this.capacity = context.intake().searchCapacity(queue, summary);
+            this.messagesLeft = Math.min(summary.allowance(), QueueContext.MESSAGES_MAX);
+        }
+
+        CompletableFuture<List<List<Granted>>> run() {
+            for (MemberCredit credit : credits) {
+                Selection selection = credit.member().request.selection();
+                competitors.merge(selection, 1, Integer::sum);
+                indexes.computeIfAbsent(selection, first -> new SelectionIndex(selection, context.memory())).add(credit.member());
+            }
+            boolean readsLog = capacity > 0 && (wantsMore || summary.ready() < QueueContext.MESSAGES_MAX);
+            CompletableFuture<List<List<Granted>>> result;
+            try {
+                result = readsLog
+                        ? context.intake().admit(topic, queue, summary, capacity, false, this::submit)
+                        : submit(Admission.NONE);
+            } catch (SegmentNotCachedException e) {
+                miss = e;
+                result = submit(Admission.NONE);
+            }
+            if (!hasSubmitted && miss != null) {
+                throw miss;
+            }
+            if ((wantsMore && capacity > 0 && !readsLog)
+                    || competitors.keySet().stream().map(indexes::get).anyMatch(index -> index.isBehind(scan))) {
+                planAgain.run();
+            }
+            return result;
+        }
+
+        private CompletableFuture<List<List<Granted>>> submit(Admission admission) {
+            scan = new SelectionScan(context, topic, backlog, backlog.lookahead(admission));
+            for (Selection selection : competitors.keySet()) {
+                try {
+                    indexes.get(selection).advance(scan, context.state().filter(queue.group()));
+                } catch (SegmentNotCachedException e) {
+                    miss = e;
+                }
+            }
+            wantsMore = false;
+            scan.lookahead.choose(chooser -> credits.forEach(credit -> serve(chooser, credit)));
+            context.intake().setSearching(queue, wantsMore && unread > 0);
+            hasSubmitted = !demands.isEmpty() || admission.to() > admission.from() || summary.isDue();
+            return hasSubmitted
+                    ? context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, demands))
+                    : CompletableFuture.completedFuture(List.of());
+        }
+
+        private void serve(MessageChooser chooser, MemberCredit credit) {
+            Member member = credit.member();
+            Selection selection = member.request.selection();
+            SelectionIndex index = indexes.get(selection);
+            boolean isBehind = index.isBehind(scan);
+            if (messagesLeft == 0 || (isBehind && selection.isByPriority())) {
+                return;
+            }
+            long waiting = unread + summary.ready() + summary.blocked();
+            long fairShare = Math.max(1, -Math.floorDiv(-waiting, competitors.get(selection)));
+            LeaseDemand demand = credit.demand((int) Math.min(fairShare, Math.min(credit.messages(), messagesLeft)));
+            Result result = chooser.choose(
+                    demand, retries, index.matches, key -> index.mayStartKey(member, key), selection.hasKeyAffinity());
+            boolean isIsolated = result.stop() == Stop.SUSPECT || result.stop() == Stop.LAST_ATTEMPT;
+            wantsMore |= result.stop() == Stop.NO_MATCH && !isBehind;
+            if (!result.choices().isEmpty()) {
+                chosen.add(credit);
+                demands.add(demand.of(result.choices()));
+                messagesLeft -= result.choices().size();
+                index.assignKeys(member, result.keys());
+            } else if (isIsolated && member.hasSurvived(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
+                serve(chooser, credit.holdingNothing());
+            } else if (isIsolated || (!isBehind && hasSeenAll())) {
+                member.exhaustedPartitions.set(queue.partition().partition());
+            }
+        }
+
+        private boolean hasSeenAll() {
+            return !summary.isDue() && (capacity == 0 || scan.lookahead.end() >= summary.next() + unread);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.mq.core.queue;
+
+import io.mq.core.backlog.Backlog;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import io.mq.batch.Record;
+import io.mq.core.backlog.Lookahead.Entry;
+import io.mq.core.filter.Filter;
+import io.mq.core.filter.JmsFields;
+import io.mq.core.backlog.RankedOffsets;
+import java.util.function.IntPredicate;
+
+/**
+ * The messages of one partition that match a {@link Selection}, shared by the members with that selection. A cursor
+ * ensures that each message is tested once, so a selector that matches nothing uses no CPU while it waits.
+ *
+ * <p>A message's <em>traits</em> are cached in the backlog and outlive the index. Their low four bits hold the priority
+ * plus one, and the others a hash of the correlation id. A new consumer that waits for one reply thus skips other
+ * replies without reading them.
+ *
+ * <p>Confined to the dispatcher's executor.
+ */
+final class SelectionIndex {
+    /** The heap size of an index without matches. */
+    static final int EMPTY_HEAP_BYTES = 600;
+
+    /** An index may grow to this size even when memory is short, so that its members make progress. */
+    private static final int ASSURED_HEAP_BYTES = 5000;
+
+    /** The number of recently used keys that stay with their member when it holds none of their messages. */
+    private static final int OWNED_KEYS_MAX = 4096;
+
+    private static final int OWNED_KEY_HEAP_BYTES = 80;
+    private static final int PRIORITY_BITS = 4;
+    private static final int PRIORITY_MASK = (1 << PRIORITY_BITS) - 1;
+
+    /** The number of messages examined per round. Covers one admission on top of a full read-ahead. */
+    private static final int SLICE = 2 * QueueContext.MESSAGES_MAX;
+
+    final RankedOffsets matches = new RankedOffsets();
+    private final Selection selection;
+    private final StateMemory memory;
+    private final IntPredicate mayMatch;
+    private final Set<Member> members = new HashSet<>();
+    private final Map<Long, Member> ownersOldestFirst = new LinkedHashMap<>();
+    private Basis basis;
+    private long cursor;
+    private long chargedBytes;
+
+    /** The index starts over when any of this changes. */
+    private record Basis(Backlog backlog, long revision, Filter groupFilter) {}
+
+    SelectionIndex(Selection selection, StateMemory memory) {
+        this.selection = selection;
+        this.memory = memory;
+        this.mayMatch = selection.selector().correlationId()
+                .map(SelectionIndex::hashOf)
+                .<IntPredicate>map(hash -> traits -> traits == 0 || (traits & ~PRIORITY_MASK) == hash)
+                .orElse(traits -> true);
+    }
+
+    private static int hashOf(String correlationId) {
+        return Objects.hashCode(correlationId) << PRIORITY_BITS;
+    }
+
+    private static int traitsOf(Record record) {
+        return hashOf(record.lastHeaderValue(JmsFields.CORRELATION_ID)) | (JmsFields.priority(record) + 1);
+    }
+
+    void add(Member member) {
+        members.add(member);
+    }
+
+    /** Removes a member. Returns true if it was the last one, in which case the index has freed its memory. */
+    boolean remove(Member member) {
+        members.remove(member);
+        ownersOldestFirst.values().removeIf(member::equals);
+        if (members.isEmpty()) {
+            matches.clear();
+        }
+        account();
+        return members.isEmpty();
+    }
+
+    /** Examines further messages, as far as the scan's budget allows. May block on the disk. */
+    void advance(SelectionScan scan, Filter groupFilter) {
+        Basis current = new Basis(scan.backlog, scan.lookahead.revision(selection.selector().usesAttempt()), groupFilter);
+        if (!current.equals(basis)) {
+            basis = current;
+            matches.clear();
+            cursor = 0;
+        }
+        try {
+            if (isBehind(scan) && scan.hasBudget()) {
+                examineSlice(scan);
+            }
+        } finally {
+            if (heapBytes() > chargedBytes || isFull()) {
+                scan.lookahead.prune(matches);
+            }
+            account();
+        }
+    }
+
+    /** Returns whether further rounds would examine more messages. */
+    boolean isBehind(SelectionScan scan) {
+        return cursor < scan.lookahead.end() && !isFull();
+    }
+
+    private boolean isFull() {
+        return matches.heapBytes() > ASSURED_HEAP_BYTES && !memory.hasRoomForSelections(0);
+    }
+
+    private void examineSlice(SelectionScan scan) {
+        List<Entry> entries = scan.lookahead.entries(cursor, mayMatch, SLICE);
+        for (Entry entry : entries) {
+            if (!scan.hasBudget()) {
+                return;
+            }
+            scan.charge(selection);
+            examine(scan, entry);
+            cursor = entry.offset() + 1;
+        }
+        if (entries.size() < SLICE) {
+            cursor = scan.lookahead.end();
+        }
+    }
+
+    private void examine(SelectionScan scan, Entry entry) {
+        int traits = entry.traits();
+        boolean needsRecord = !selection.selector().isAll() || (selection.isByPriority() && traits == 0);
+        // An unreadable message counts as a match, because its delivery is what parks or removes it.
+        Optional<QueuedRecord> message = needsRecord ? scan.read(entry) : Optional.empty();
+        if (message.isPresent() && traits == 0) {
+            traits = traitsOf(message.get().record());
+            scan.lookahead.remember(entry.offset(), traits);
+        }
+        if (message.isEmpty() || message.get().matches(selection.selector(), entry.attempt())) {
+            int priority = traits == 0 ? JmsFields.PRIORITY_DEFAULT : (traits & PRIORITY_MASK) - 1;
+            matches.add(selection.isByPriority() ? JmsFields.PRIORITY_MAX - priority : 0, entry.offset());
+        }
+    }
+
+    boolean mayStartKey(Member member, long key) {
+        return ownersOldestFirst.getOrDefault(key, member).equals(member);
+    }
+
+    void assignKeys(Member member, Set<Long> keys) {
+        if (!selection.hasKeyAffinity()) {
+            return;
+        }
+        int sizeMax = memory.hasRoomForSelections(0) ? OWNED_KEYS_MAX : ownersOldestFirst.size();
+        for (Long key : keys) {
+            ownersOldestFirst.remove(key);
+            ownersOldestFirst.put(key, member);
+            if (ownersOldestFirst.size() > sizeMax) {
+                ownersOldestFirst.remove(ownersOldestFirst.keySet().iterator().next());
+            }
+        }
+        account();
+    }
+
+    private long heapBytes() {
+        return matches.heapBytes() + (long) ownersOldestFirst.size() * OWNED_KEY_HEAP_BYTES;
+    }
+
+    private void account() {
+        memory.chargeSelections(heapBytes() - chargedBytes);
+        chargedBytes = heapBytes();
+    }
+}

@@ -1,0 +1,74 @@
+package io.mq.core.queue;
+
+import io.mq.batch.RecordCodec;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Lookahead;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Topic;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import io.mq.batch.Record;
+import io.mq.core.backlog.Lookahead.Entry;
+import io.mq.core.backlog.Item;
+
+/**
+ * Reads the records that the {@link SelectionIndex}es of a partition need in one round of planning. Each record is
+ * read once, and the round has a budget, so that a long backlog does not monopolize a delivery thread.
+ */
+final class SelectionScan {
+    /** Bounds the records in memory. Twice the size of an admission, so that one round normally covers it. */
+    private static final int READ_BYTES_MAX = 2 << 20;
+
+    private static final int RECORD_HEAP_BYTES = 300;
+
+    /** The work per round, in characters of selector text. About 25,000 tests of a short selector. */
+    private static final int WORK_MAX = 2 << 20;
+
+    private static final int WORK_PER_MESSAGE = 64;
+
+    final Backlog backlog;
+    final Lookahead lookahead;
+    private final QueueContext context;
+    private final Topic topic;
+    private final Map<Long, Optional<QueuedRecord>> records = new HashMap<>();
+    private long readBytes;
+    private long work;
+
+    SelectionScan(QueueContext context, Topic topic, Backlog backlog, Lookahead lookahead) {
+        this.context = context;
+        this.topic = topic;
+        this.backlog = backlog;
+        this.lookahead = lookahead;
+    }
+
+    boolean hasBudget() {
+        return work < WORK_MAX && readBytes < READ_BYTES_MAX;
+    }
+
+    void charge(Selection selection) {
+        work += WORK_PER_MESSAGE + selection.selector().text().length();
+    }
+
+    /** Returns empty for a damaged or deleted record. */
+    Optional<QueuedRecord> read(Entry entry) {
+        return records.computeIfAbsent(entry.offset(), offset -> content(entry).map(record -> {
+            readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
+            return new QueuedRecord(
+                    topic, backlog.id().partition().partition(), offset, Instant.ofEpochMilli(entry.appendedAt()), record);
+        }));
+    }
+
+    private Optional<Record> content(Entry entry) {
+        StoredRecords stored = context.records();
+        try {
+            // Retention may just have moved the record to a side log.
+            return stored.content(topic, entry.content())
+                    .or(() -> backlog.find(entry.offset()).map(Item::content).flatMap(moved -> stored.content(topic, moved)));
+        } catch (BrokerException e) {
+            DamagedRecords.requireDamage(e);
+            return Optional.empty();
+        }
+    }
+}
