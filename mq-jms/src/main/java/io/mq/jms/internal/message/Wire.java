@@ -20,9 +20,6 @@ final class Wire {
     /** Names the body type if the application uses {@link #CONTENT_TYPE} as a property. */
     static final String BODY_TYPE = "mq.body";
 
-    /** Identifies the sender of a message to a topic, for {@code noLocal}. */
-    private static final String ORIGIN = "JMS_MQ_Origin";
-
     static final String GROUP_ID = "JMSXGroupID";
     static final String DELIVERY_COUNT = "JMSXDeliveryCount";
     static final String NON_PERSISTENT = "NON_PERSISTENT";
@@ -36,7 +33,7 @@ final class Wire {
     static final String NO_BODY = "application/vnd.mq.no-body";
 
     private static final Set<String> FIELDS =
-            Set.of(MESSAGE_ID, TIMESTAMP, CORRELATION_ID, TYPE, REPLY_TO, DELIVERY_MODE, DELIVERY_TIME, ORIGIN);
+            Set.of(MESSAGE_ID, TIMESTAMP, CORRELATION_ID, TYPE, REPLY_TO, DELIVERY_MODE, DELIVERY_TIME);
 
     private Wire() {}
 
