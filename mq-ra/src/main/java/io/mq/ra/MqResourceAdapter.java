@@ -1,21 +1,22 @@
 package io.mq.ra;
 
-import io.mq.ra.inbound.MqActivationSpec;
-import io.mq.ra.inbound.Activation;
-import jakarta.resource.spi.ActivationSpec;
-import jakarta.resource.spi.BootstrapContext;
-import java.util.concurrent.ConcurrentHashMap;
 import io.mq.ra.connection.ConnectionProperties;
 import io.mq.ra.connection.ConnectionSettings;
+import io.mq.ra.connection.RecoveryXaResource;
+import io.mq.ra.inbound.Activation;
+import io.mq.ra.inbound.MqActivationSpec;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ActivationSpec;
+import jakarta.resource.spi.BootstrapContext;
+import jakarta.resource.spi.ResourceAdapter;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.Optional;
-import io.mq.ra.connection.RecoveryXaResource;
-import jakarta.resource.spi.ResourceAdapter;
-import jakarta.resource.ResourceException;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAResource;
+
 /** The adapter. Its properties are the defaults for all of its pools and beans. Thread-safe. */
 public final class MqResourceAdapter extends ConnectionProperties implements ResourceAdapter {
     private static final long serialVersionUID = 1;

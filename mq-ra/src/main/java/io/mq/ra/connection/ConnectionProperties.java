@@ -2,6 +2,7 @@ package io.mq.ra.connection;
 
 import jakarta.resource.spi.ResourceAdapter;
 import java.io.Serializable;
+
 /** The JavaBean properties that the adapter, a pool and a bean have in common. One that is not set is inherited. */
 public abstract class ConnectionProperties implements Serializable {
     private static final long serialVersionUID = 1;

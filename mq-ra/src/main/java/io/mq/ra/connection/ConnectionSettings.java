@@ -1,10 +1,11 @@
 package io.mq.ra.connection;
 
-import java.util.function.Consumer;
-import jakarta.jms.JMSException;
-import java.util.Map;
 import io.mq.jms.MqXAConnectionFactory;
+import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
+import java.util.Map;
+import java.util.function.Consumer;
+
 /** The servers and options of a connection. In the {@code with} methods, a null or empty value changes nothing. */
 public record ConnectionSettings(String addresses, Map<String, String> options) {
     static final String CLIENT_ID = "clientId";
@@ -18,7 +19,7 @@ public record ConnectionSettings(String addresses, Map<String, String> options) 
                     // No thread may outlive the adapter's last connection.
                     "idleTimeoutMillis", "0",
                     // Messages must not wait behind a slow bean while its siblings are idle.
-                    "prefetch", "1"));
+                    "prefetch", "0"));
 
     public ConnectionSettings {
         options = Map.copyOf(options);

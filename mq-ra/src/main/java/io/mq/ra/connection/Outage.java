@@ -1,8 +1,9 @@
 package io.mq.ra.connection;
 
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.concurrent.TimeUnit;
+
 /** Logs the failures of an activity that is retried, at most once a minute. Thread-safe. */
 public final class Outage {
     /** The pause between attempts. */

@@ -1,16 +1,17 @@
 package io.mq.ra.connection;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentHashMap;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import java.util.Map;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
-import javax.transaction.xa.XAResource;
 import jakarta.jms.XASession;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import javax.transaction.xa.XAResource;
+
 /**
  * A session of the provider, and its connection. Sessions with equal settings that include a client id share a
  * connection, because the broker gives a client id to only one connection.
@@ -39,7 +40,8 @@ public final class PhysicalSession implements AutoCloseable {
                 : new CountedConnection(settings);
         XAConnection connection = counted.acquire();
         try {
-            Session session = isXa ? connection.createXASession() : connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            Session session =
+                    isXa ? connection.createXASession() : connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             return new PhysicalSession(counted, connection, session);
         } catch (JMSException | RuntimeException e) {
             counted.release();

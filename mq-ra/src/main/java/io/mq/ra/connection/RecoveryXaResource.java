@@ -1,11 +1,12 @@
 package io.mq.ra.connection;
 
+import jakarta.jms.JMSException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
-import jakarta.jms.JMSException;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+
 /**
  * An XA resource for recovery, whose calls wait until the broker answers. If a scan failed, Payara would continue and
  * delete its commit decisions. Each call has its own session, so closing the pool's connection cannot fail it either.

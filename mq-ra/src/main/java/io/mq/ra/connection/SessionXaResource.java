@@ -3,6 +3,7 @@ package io.mq.ra.connection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+
 /** A session's XA resource as the container sees it. Beans and pools use the same class, so that they can share a branch. */
 public class SessionXaResource implements XAResource {
     private final XAResource delegate;

@@ -1,19 +1,19 @@
 package io.mq.ra.inbound;
 
-import java.util.ArrayList;
 import io.mq.ra.connection.ConnectionSettings;
-import java.util.concurrent.ExecutionException;
-import jakarta.jms.InvalidDestinationException;
-import jakarta.resource.spi.InvalidPropertyException;
-import jakarta.jms.InvalidSelectorException;
-import java.util.List;
-import java.util.logging.Logger;
-import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import java.util.Optional;
 import io.mq.ra.connection.Outage;
+import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.InvalidSelectorException;
 import jakarta.resource.ResourceException;
+import jakarta.resource.spi.InvalidPropertyException;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.logging.Logger;
+
 /** The workers of one deployed bean. */
 public final class Activation {
     /** How long a deployment waits for the broker to check the configuration and create the subscription. */
@@ -57,7 +57,8 @@ public final class Activation {
         try {
             worker.firstAttempt().get(FIRST_ATTEMPT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof InvalidSelectorException || e.getCause() instanceof InvalidDestinationException) {
+            if (e.getCause() instanceof InvalidSelectorException
+                    || e.getCause() instanceof InvalidDestinationException) {
                 stop();
                 throw new InvalidPropertyException(e.getCause().getMessage(), e.getCause());
             }

@@ -1,20 +1,20 @@
 package io.mq.ra.inbound;
 
+import io.mq.jms.internal.spi.ConsumerExtras.Pending;
+import io.mq.ra.connection.PhysicalSession;
+import io.mq.ra.connection.SessionXaResource;
 import jakarta.jms.JMSException;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import jakarta.jms.Session;
+import jakarta.resource.ResourceException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.jms.MessageListener;
 import java.lang.reflect.Method;
-import io.mq.ra.connection.PhysicalSession;
-import jakarta.resource.ResourceException;
-import jakarta.jms.Session;
-import io.mq.ra.connection.SessionXaResource;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
-import io.mq.jms.internal.spi.ConsumerExtras.Pending;
 
 /** Calls a bean through the container, and settles each message according to the outcome. Used by one thread. */
 final class Endpoint implements AutoCloseable {

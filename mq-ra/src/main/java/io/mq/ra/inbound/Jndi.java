@@ -1,10 +1,12 @@
 package io.mq.ra.inbound;
 
-import javax.naming.InitialContext;
 import jakarta.resource.spi.InvalidPropertyException;
-import javax.naming.NamingException;
 import java.util.Optional;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
 /** Looks up the objects that activation properties name. */
+@SuppressWarnings("BanJNDI") // The names come from the deployment, never from a message.
 final class Jndi {
     private Jndi() {}
 
@@ -14,18 +16,23 @@ final class Jndi {
             found = InitialContext.doLookup(name);
         } catch (NamingException e) {
             throw new InvalidPropertyException(
-                    "%s is '%s', which JNDI cannot find; define that resource for mq's adapter".formatted(property, name), e);
+                    "%s is '%s', which JNDI cannot find; define that resource for mq's adapter"
+                            .formatted(property, name),
+                    e);
         }
         if (!type.isInstance(found)) {
-            throw new InvalidPropertyException("%s is '%s', which is a %s; expected a resource of mq's adapter of type %s"
-                    .formatted(property, name, found.getClass().getName(), type.getSimpleName()));
+            throw new InvalidPropertyException(
+                    "%s is '%s', which is a %s; expected a resource of mq's adapter of type %s"
+                            .formatted(property, name, found.getClass().getName(), type.getSimpleName()));
         }
         return type.cast(found);
     }
 
     static <T> Optional<T> find(String name, Class<T> type) {
         try {
-            return Optional.ofNullable(InitialContext.doLookup(name)).filter(type::isInstance).map(type::cast);
+            return Optional.ofNullable(InitialContext.doLookup(name))
+                    .filter(type::isInstance)
+                    .map(type::cast);
         } catch (NamingException notBound) {
             return Optional.empty();
         }

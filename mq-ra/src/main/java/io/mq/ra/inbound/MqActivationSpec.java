@@ -1,11 +1,12 @@
 package io.mq.ra.inbound;
 
-import jakarta.resource.spi.ActivationSpec;
 import io.mq.ra.connection.ConnectionProperties;
 import io.mq.ra.connection.ConnectionSettings;
-import jakarta.resource.spi.InvalidPropertyException;
 import io.mq.ra.outbound.PooledConnectionFactory;
+import jakarta.resource.spi.ActivationSpec;
+import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.ResourceAdapter;
+
 /** The activation properties of a message-driven bean. Those beyond the standard have the names that Artemis uses. */
 public final class MqActivationSpec extends ConnectionProperties implements ActivationSpec {
     private static final long serialVersionUID = 1;
@@ -31,11 +32,20 @@ public final class MqActivationSpec extends ConnectionProperties implements Acti
 
     @Override
     public void validate() throws InvalidPropertyException {
-        require("destinationType", destinationType, "((jakarta|javax)\\.jms\\.)?(Queue|Topic)", "jakarta.jms.Queue or jakarta.jms.Topic");
-        require("acknowledgeMode", acknowledgeMode, "(Auto|Dups.ok).acknowledge", "Auto-acknowledge or Dups-ok-acknowledge");
+        require(
+                "destinationType",
+                destinationType,
+                "((jakarta|javax)\\.jms\\.)?(Queue|Topic)",
+                "jakarta.jms.Queue or jakarta.jms.Topic");
+        require(
+                "acknowledgeMode",
+                acknowledgeMode,
+                "(Auto|Dups.ok).acknowledge",
+                "Auto-acknowledge or Dups-ok-acknowledge");
         require("subscriptionDurability", subscriptionDurability, "(Non)?Durable", "Durable or NonDurable");
         if (maxSession < 1 || maxSession > SESSIONS_MAX) {
-            throw new InvalidPropertyException("maxSession is %d, expected 1 to %d".formatted(maxSession, SESSIONS_MAX));
+            throw new InvalidPropertyException(
+                    "maxSession is %d, expected 1 to %d".formatted(maxSession, SESSIONS_MAX));
         }
     }
 
@@ -48,9 +58,11 @@ public final class MqActivationSpec extends ConnectionProperties implements Acti
 
     /** Returns the bean's own settings, on top of those of its connection factory or else of the adapter. */
     public ConnectionSettings settings() throws InvalidPropertyException {
-        return applyTo(connectionFactoryLookup == null
-                ? settingsOf(adapter)
-                : Jndi.lookUp("connectionFactoryLookup", connectionFactoryLookup, PooledConnectionFactory.class).settings());
+        return applyTo(
+                connectionFactoryLookup == null
+                        ? settingsOf(adapter)
+                        : Jndi.lookUp("connectionFactoryLookup", connectionFactoryLookup, PooledConnectionFactory.class)
+                                .settings());
     }
 
     boolean isTopic() {

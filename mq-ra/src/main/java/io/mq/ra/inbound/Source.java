@@ -1,20 +1,21 @@
 package io.mq.ra.inbound;
 
-import java.lang.annotation.Annotation;
-import jakarta.jms.Destination;
-import jakarta.resource.spi.InvalidPropertyException;
-import jakarta.jms.JMSException;
-import jakarta.jms.MessageConsumer;
-import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import io.mq.jms.MqDestination;
 import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
-import java.util.Objects;
-import java.util.Optional;
-import jakarta.resource.ResourceException;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.InvalidPropertyException;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import java.lang.annotation.Annotation;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+
 /**
  * What a bean consumes. A topic is always consumed through a shared subscription, so that the bean's sessions divide the
  * messages among them.
@@ -41,8 +42,9 @@ record Source(Destination destination, String selector, String subscription, boo
         String name = spec.getDestination();
         if (name == null) {
             String mappedName = findMappedName(bean)
-                    .orElseThrow(() -> new InvalidPropertyException(
-                            "the bean has no destination; set the activation property destinationLookup or destination"));
+                    .orElseThrow(
+                            () -> new InvalidPropertyException(
+                                    "the bean has no destination; set the activation property destinationLookup or destination"));
             return Jndi.lookUp("mappedName", mappedName, MqDestination.class);
         }
         if (name.startsWith("java:")) {
@@ -57,7 +59,10 @@ record Source(Destination destination, String selector, String subscription, boo
         for (Annotation annotation : bean == null ? new Annotation[0] : bean.getAnnotations()) {
             if (annotation.annotationType().getName().equals("jakarta.ejb.MessageDriven")) {
                 try {
-                    return Optional.of((String) annotation.annotationType().getMethod("mappedName").invoke(annotation))
+                    return Optional.of((String) annotation
+                                    .annotationType()
+                                    .getMethod("mappedName")
+                                    .invoke(annotation))
                             .filter(name -> !name.isEmpty());
                 } catch (ReflectiveOperationException e) {
                     throw new ResourceException("cannot read the mappedName of " + bean, e);

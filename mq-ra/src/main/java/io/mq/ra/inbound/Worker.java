@@ -1,16 +1,16 @@
 package io.mq.ra.inbound;
 
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import io.mq.ra.connection.ConnectionSettings;
 import io.mq.jms.internal.spi.ConsumerExtras;
-import java.util.concurrent.Future;
-import jakarta.jms.JMSException;
-import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import io.mq.jms.internal.spi.ConsumerExtras.Pending;
+import io.mq.ra.connection.ConnectionSettings;
 import io.mq.ra.connection.Outage;
 import io.mq.ra.connection.PhysicalSession;
+import jakarta.jms.JMSException;
+import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import io.mq.jms.internal.spi.ConsumerExtras.Pending;
 
 /** A thread with one session, which passes one message at a time to a bean. After a failure it opens a new session. */
 final class Worker {

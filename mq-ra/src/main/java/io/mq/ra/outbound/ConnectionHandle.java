@@ -1,21 +1,22 @@
 package io.mq.ra.outbound;
 
+import io.mq.jms.internal.context.Unchecked;
 import jakarta.jms.ConnectionConsumer;
-import jakarta.jms.Destination;
-import jakarta.jms.Queue;
-import jakarta.jms.ServerSessionPool;
-import jakarta.jms.Topic;
-import java.util.concurrent.atomic.AtomicBoolean;
 import jakarta.jms.ConnectionMetaData;
+import jakarta.jms.Destination;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
+import jakarta.jms.Queue;
 import jakarta.jms.QueueConnection;
 import jakarta.jms.QueueSession;
-import jakarta.resource.ResourceException;
+import jakarta.jms.ServerSessionPool;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import jakarta.jms.TopicConnection;
 import jakarta.jms.TopicSession;
-import io.mq.jms.internal.context.Unchecked;
+import jakarta.resource.ResourceException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /** An application's view of a pooled connection. Closing it returns the connection to the pool. */
 public final class ConnectionHandle implements QueueConnection, TopicConnection {
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -81,7 +82,8 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
         if (session != null && session.isOpen()) {
             throw Restrictions.secondSession();
         }
-        session = new SessionHandle(this, sessionMode == Session.DUPS_OK_ACKNOWLEDGE ? sessionMode : Session.AUTO_ACKNOWLEDGE);
+        session = new SessionHandle(
+                this, sessionMode == Session.DUPS_OK_ACKNOWLEDGE ? sessionMode : Session.AUTO_ACKNOWLEDGE);
         return session.proxy();
     }
 
@@ -137,32 +139,38 @@ public final class ConnectionHandle implements QueueConnection, TopicConnection 
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Destination destination, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(
+            Destination destination, String selector, ServerSessionPool pool, int max) throws JMSException {
         throw Restrictions.listener();
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Queue queue, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(Queue queue, String selector, ServerSessionPool pool, int max)
+            throws JMSException {
         throw Restrictions.listener();
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Topic topic, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(Topic topic, String selector, ServerSessionPool pool, int max)
+            throws JMSException {
         throw Restrictions.listener();
     }
 
     @Override
-    public ConnectionConsumer createSharedConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createSharedConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
         throw Restrictions.listener();
     }
 
     @Override
-    public ConnectionConsumer createDurableConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createDurableConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
         throw Restrictions.listener();
     }
 
     @Override
-    public ConnectionConsumer createSharedDurableConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
+    public ConnectionConsumer createSharedDurableConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int max) throws JMSException {
         throw Restrictions.listener();
     }
 }

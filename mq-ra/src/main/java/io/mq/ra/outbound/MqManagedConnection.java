@@ -1,32 +1,33 @@
 package io.mq.ra.outbound;
 
-import jakarta.resource.spi.CommException;
-import java.util.concurrent.ConcurrentHashMap;
-import jakarta.resource.spi.ConnectionEvent;
-import jakarta.resource.spi.ConnectionEventListener;
-import jakarta.resource.spi.ConnectionRequestInfo;
+import io.mq.jms.internal.context.Unchecked;
 import io.mq.ra.connection.ConnectionSettings;
-import java.util.concurrent.CopyOnWriteArrayList;
+import io.mq.ra.connection.PhysicalSession;
+import io.mq.ra.connection.RecoveryXaResource;
+import io.mq.ra.connection.SessionXaResource;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
-import java.util.logging.Level;
-import java.util.List;
-import jakarta.resource.spi.LocalTransaction;
-import java.util.logging.Logger;
-import jakarta.resource.spi.ManagedConnection;
-import jakarta.resource.spi.ManagedConnectionMetaData;
-import io.mq.ra.connection.PhysicalSession;
-import java.io.PrintWriter;
-import io.mq.ra.connection.RecoveryXaResource;
-import jakarta.resource.ResourceException;
-import io.mq.ra.connection.SessionXaResource;
-import java.util.Set;
-import javax.security.auth.Subject;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TemporaryTopic;
-import io.mq.jms.internal.context.Unchecked;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.CommException;
+import jakarta.resource.spi.ConnectionEvent;
+import jakarta.resource.spi.ConnectionEventListener;
+import jakarta.resource.spi.ConnectionRequestInfo;
+import jakarta.resource.spi.LocalTransaction;
+import jakarta.resource.spi.ManagedConnection;
+import jakarta.resource.spi.ManagedConnectionMetaData;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
+
 /**
  * A pooled XA session. Within a transaction, the container may give out several handles to it. It never reports a
  * connection error, because the provider reconnects by itself.
@@ -57,7 +58,8 @@ final class MqManagedConnection implements ManagedConnection, ManagedConnectionM
 
     /** @param isForContainer opens even if the broker is down, because recovery skips a pool that fails here */
     static MqManagedConnection open(ConnectionSettings settings, boolean isForContainer) throws ResourceException {
-        return new MqManagedConnection(settings, connect(isForContainer ? settings.forRecovery() : settings), isForContainer);
+        return new MqManagedConnection(
+                settings, connect(isForContainer ? settings.forRecovery() : settings), isForContainer);
     }
 
     private static PhysicalSession connect(ConnectionSettings settings) throws ResourceException {

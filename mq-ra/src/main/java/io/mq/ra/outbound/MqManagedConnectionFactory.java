@@ -1,20 +1,21 @@
 package io.mq.ra.outbound;
 
-import java.util.Arrays;
-import jakarta.resource.spi.ConnectionManager;
 import io.mq.ra.connection.ConnectionProperties;
-import jakarta.resource.spi.ConnectionRequestInfo;
 import io.mq.ra.connection.ConnectionSettings;
-import java.util.List;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionManager;
+import jakarta.resource.spi.ConnectionRequestInfo;
 import jakarta.resource.spi.ManagedConnection;
 import jakarta.resource.spi.ManagedConnectionFactory;
-import jakarta.resource.spi.security.PasswordCredential;
-import java.io.PrintWriter;
 import jakarta.resource.spi.ResourceAdapter;
 import jakarta.resource.spi.ResourceAdapterAssociation;
-import jakarta.resource.ResourceException;
+import jakarta.resource.spi.security.PasswordCredential;
+import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import javax.security.auth.Subject;
+
 /** The configuration of a pool, and the factory of its physical connections. */
 public class MqManagedConnectionFactory extends ConnectionProperties
         implements ManagedConnectionFactory, ResourceAdapterAssociation {

@@ -1,13 +1,14 @@
 package io.mq.ra.outbound;
 
+import jakarta.resource.ResourceException;
 import jakarta.resource.spi.LocalTransaction;
 import jakarta.resource.spi.LocalTransactionException;
-import jakarta.resource.ResourceException;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+
 /** Implements a pool's {@code LocalTransaction} level as an XA branch that commits in one phase. */
 final class OnePhaseTransaction implements LocalTransaction {
     private final XAResource resource;

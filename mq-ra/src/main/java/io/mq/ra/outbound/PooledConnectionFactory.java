@@ -1,20 +1,21 @@
 package io.mq.ra.outbound;
 
-import jakarta.jms.Connection;
-import jakarta.resource.spi.ConnectionManager;
+import io.mq.jms.internal.context.MqContext;
+import io.mq.jms.internal.context.Unchecked;
 import io.mq.ra.connection.ConnectionSettings;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
-import io.mq.jms.internal.context.MqContext;
 import jakarta.jms.QueueConnection;
 import jakarta.jms.QueueConnectionFactory;
-import javax.naming.Reference;
-import jakarta.resource.Referenceable;
-import jakarta.resource.ResourceException;
-import java.io.Serializable;
 import jakarta.jms.TopicConnection;
 import jakarta.jms.TopicConnectionFactory;
-import io.mq.jms.internal.context.Unchecked;
+import jakarta.resource.Referenceable;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionManager;
+import java.io.Serializable;
+import javax.naming.Reference;
+
 /** The connection factory that applications look up. It borrows connections from the container's pool. */
 public final class PooledConnectionFactory
         implements QueueConnectionFactory, TopicConnectionFactory, Referenceable, Serializable {
@@ -43,7 +44,8 @@ public final class PooledConnectionFactory
                     throw original;
                 }
             }
-            JMSException failure = new JMSException("cannot get a connection from the pool: " + e.getMessage(), null, e);
+            JMSException failure =
+                    new JMSException("cannot get a connection from the pool: " + e.getMessage(), null, e);
             failure.initCause(e);
             throw failure;
         }

@@ -1,6 +1,7 @@
 package io.mq.ra.outbound;
 
 import jakarta.jms.JMSException;
+
 /** The errors for what chapter 12 of Jakarta Messaging forbids in the web and EJB containers. */
 final class Restrictions {
     private Restrictions() {}

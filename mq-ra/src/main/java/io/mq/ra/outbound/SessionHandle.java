@@ -1,31 +1,32 @@
 package io.mq.ra.outbound;
 
-import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.context.Unchecked;
 import io.mq.jms.internal.spi.ConsumerExtras;
-import java.util.Arrays;
+import io.mq.jms.internal.spi.SessionExtras;
 import jakarta.jms.CompletionListener;
-import java.util.concurrent.ConcurrentHashMap;
 import jakarta.jms.Destination;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import jakarta.jms.JMSException;
-import java.util.List;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.QueueReceiver;
 import jakarta.jms.QueueSender;
 import jakarta.jms.QueueSession;
 import jakarta.jms.Session;
-import java.util.Set;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TemporaryTopic;
 import jakarta.jms.TopicPublisher;
 import jakarta.jms.TopicSession;
 import jakarta.jms.TopicSubscriber;
-import io.mq.jms.internal.context.Unchecked;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * An application's view of a pooled session. Proxies for it and its children (producers, consumers and browsers) forward
  * all calls that the container allows. Closing it closes the children, but leaves the physical session open.
@@ -109,7 +110,8 @@ final class SessionHandle {
             return created;
         }
         children.add(child);
-        Class<?>[] types = CHILD_TYPES.stream().filter(type -> type.isInstance(child)).toArray(Class<?>[]::new);
+        Class<?>[] types =
+                CHILD_TYPES.stream().filter(type -> type.isInstance(child)).toArray(Class<?>[]::new);
         return newProxy(types, (proxy, method, arguments) -> {
             if (method.getName().equals("close")) {
                 children.remove(child);

@@ -8,6 +8,8 @@ import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
+import io.mq.system.chaos.ledger.LedgerReport;
+import io.mq.system.chaos.ledger.LedgerRun;
 import io.mq.system.chaos.workload.Calls;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
@@ -50,7 +52,7 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status: 0 nothing was lost, reordered, redelivered, wrongly dead or different between nodes,",
             "1 a check failed, 2 invalid option, 3 the cluster did not recover after all faults were repaired.",
-            "With --heavy or --disaster: 0 all rounds passed, 1 a round failed, 2 invalid option."
+            "With --heavy, --disaster or --ledger: 0 all rounds passed, 1 a round failed, 2 invalid option."
         },
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
@@ -140,6 +142,12 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--tiered", description = "With --disaster or --heavy: give topics a local retention of 1 s.")
     private boolean isTiered;
 
+    @Option(
+            names = "--ledger",
+            description =
+                    "Move money between Derby and queues in XA transactions on Payara Micro, and kill it or the brokers between every two phases. Needs a checkout.")
+    private boolean isLedger;
+
     @Option(names = "--seed", paramLabel = "S", description = "Random seed, to repeat the choices of an earlier run.")
     private Long seed;
 
@@ -202,6 +210,8 @@ public final class ChaosCommand implements Callable<Integer> {
                         ? runHeavy(workingDirectory, opened.settings(), chosenSeed, progress)
                         : runDisaster(workingDirectory, opened.settings(), chosenSeed, progress);
             }
+        } else if (isLedger) {
+            status = runLedger(workingDirectory, chosenSeed, progress);
         } else if (heavy != null) {
             status = runHeavy(workingDirectory, Map.of(), chosenSeed, progress);
         } else if (nodes == 1) {
@@ -216,18 +226,27 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private void requireOptionsThatGoTogether() {
-        if (heavy != null && disaster != null) {
-            throw bad("--heavy and --disaster are separate campaigns; use only one of them");
+        List<String> campaigns = Stream.of(
+                        heavy == null ? "" : "--heavy",
+                        disaster == null ? "" : "--disaster",
+                        isLedger ? "--ledger" : "")
+                .filter(option -> !option.isEmpty())
+                .toList();
+        if (campaigns.size() > 1) {
+            throw bad(String.join(" and ", campaigns) + " are separate campaigns; use only one of them");
         }
-        if (heavy != null || disaster != null) {
+        if (isLedger && !LedgerRun.isAvailable()) {
+            throw bad("--ledger needs Payara Micro and Derby from the build; run ./mq chaos in a checkout of mq");
+        }
+        if (!campaigns.isEmpty()) {
             for (String option :
                     List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw bad((heavy == null ? "--disaster" : "--heavy") + " has its own clients and faults; omit "
-                            + option);
+                    throw bad(campaigns.get(0) + " has its own clients and faults; omit " + option);
                 }
             }
-        } else if (store != null || isTiered) {
+        }
+        if (heavy == null && disaster == null && (store != null || isTiered)) {
             throw bad("--store and --tiered require --disaster or --heavy");
         }
         if (heavy != null) {
@@ -311,6 +330,16 @@ public final class ChaosCommand implements Callable<Integer> {
         HeavyReport report = new HeavyRun(
                         heavy, workingDirectory, nodes, allSettings(storeSettings), topicDefaults(), progress)
                 .run(rounds, chosenSeed);
+        System.out.println(isJsonWanted ? report.toJson() : report.toText());
+        return report.isGood() ? 0 : 1;
+    }
+
+    private int runLedger(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+        progress.printf(
+                "mq chaos --ledger: %d rounds on %d node(s), seed %d, in %s%n",
+                rounds, nodes, chosenSeed, workingDirectory);
+        LedgerReport report =
+                new LedgerRun(nodes, chosenSeed, progress).run(workingDirectory, allSettings(Map.of()), rounds);
         System.out.println(isJsonWanted ? report.toJson() : report.toText());
         return report.isGood() ? 0 : 1;
     }

@@ -46,7 +46,7 @@ public record ServerOptions(
      * JVM options that cut the CPU time of startup to a third. They cost throughput and memory, which most tests do not
      * depend on.
      */
-    private static final List<String> QUICK_START = List.of(
+    public static final List<String> QUICK_START = List.of(
             "-XX:TieredStopAtLevel=1",
             // Keep the normal code cache size. TieredStopAtLevel=1 would shrink it to 48 MB.
             "-XX:ReservedCodeCacheSize=240m",

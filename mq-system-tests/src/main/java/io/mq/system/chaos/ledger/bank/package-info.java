@@ -1,0 +1,2 @@
+/** The campaign's web application. It runs in Payara Micro, and uses only Jakarta EE. */
+package io.mq.system.chaos.ledger.bank;
