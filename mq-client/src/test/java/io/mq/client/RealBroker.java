@@ -63,6 +63,10 @@ final class RealBroker {
         return port;
     }
 
+    Broker core() {
+        return broker;
+    }
+
     void stop() throws IOException {
         server.close();
         broker.close();

@@ -1,5 +1,7 @@
 package io.mq.grpc;
 
+import io.mq.proto.AcquireClaimRequest;
+import io.mq.proto.KeepConnectionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -77,6 +79,10 @@ import io.mq.proto.ListUsersRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PeekRequest;
+import io.mq.proto.CloseConnectionRequest;
+import io.mq.proto.ReleaseClaimRequest;
+import io.mq.proto.UnsubscribeRequest;
+import io.mq.proto.EnsureDestinationRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PublishBatchRequest;
@@ -135,7 +141,7 @@ class AccessTest {
             "ListTopics",
             "ListConsumerGroups",
             "DescribeCaller",
-            "ListTokens",
+            "ListTokens", "KeepConnection", "CloseConnection", "ReleaseClaim",
             "AbortTransaction",
             "ListTransactions");
 
@@ -166,7 +172,8 @@ class AccessTest {
                                 .setTopic(ORDERS)
                                 .setConsumerGroup("g")
                                 .build(),
-                        ListTopicsRequest.getDefaultInstance(),
+                        ListTopicsRequest.getDefaultInstance(), KeepConnectionRequest.newBuilder().setConnectionId(1).build(), CloseConnectionRequest.getDefaultInstance(), ReleaseClaimRequest.getDefaultInstance(),
+AcquireClaimRequest.newBuilder().setClaimId(2).setKind(AcquireClaimRequest.Kind.TEMPORARY_QUEUE).build(), UnsubscribeRequest.newBuilder().setConsumerGroup("s").build(), EnsureDestinationRequest.newBuilder().setName(ORDERS).build(),
                         DescribeTopicRequest.newBuilder().setName(ORDERS).build(),
                         AlterTopicRequest.newBuilder().setName(ORDERS).build(),
                         FetchOffsetsRequest.newBuilder()

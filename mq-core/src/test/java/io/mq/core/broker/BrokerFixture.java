@@ -52,6 +52,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final Map<String, String> settings = new HashMap<>();
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     private final AtomicLong starts = new AtomicLong();
+    private final AtomicLong passedNanos = new AtomicLong();
     private BrokerListener listener = BrokerListener.NONE;
     private Leadership leadership = Leadership.ALONE;
     private InMemoryCheckpointStore store = new InMemoryCheckpointStore();
@@ -79,7 +80,7 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     /** Sets the leadership that the broker uses from its next start. */
-    BrokerFixture ledBy(Leadership newLeadership) {
+    public BrokerFixture ledBy(Leadership newLeadership) {
         leadership = newLeadership;
         return this;
     }
@@ -121,7 +122,7 @@ public final class BrokerFixture implements AutoCloseable {
                 new BrokerPlatform(
                         disk,
                         now::get,
-                        System::nanoTime,
+                        () -> System.nanoTime() + passedNanos.get(),
                         new Random(starts.incrementAndGet()),
                         () -> "test-node",
                         listener,
@@ -149,6 +150,10 @@ public final class BrokerFixture implements AutoCloseable {
 
     public void passTime(Duration time) {
         now.updateAndGet(instant -> instant.plus(time));
+    }
+
+    public void passNanoTime(Duration time) {
+        passedNanos.addAndGet(time.toNanos());
     }
 
     public void create(String topic, int partitions) {

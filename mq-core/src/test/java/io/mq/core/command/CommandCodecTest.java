@@ -53,7 +53,8 @@ class CommandCodecTest {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(false));
 
-    private static final TopicConfig WITH_LIFETIME =
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+private static final TopicConfig WITH_LIFETIME =
             FULL_CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ofDays(1)), Optional.of(false)));
 
     private static final User ALICE = new User("Alice Ö.", Optional.of("hash"), Set.of("admin", "other"), "");
@@ -92,7 +93,7 @@ class CommandCodecTest {
                 new UseMasterKeyCommand(1L << 60),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS),
                 new AlterTopicCommand(7, 12, FULL_CONFIG),
-                new AlterTopicCommand(7, 0, WITH_LIFETIME),
+                new AlterTopicCommand(7, 0, WITH_LIFETIME), new AlterTopicCommand(7, 0, DELETING.withLocalRetention(TopicConfig.FOREVER)), new CreateTopicCommand("t", 1, DELETING, 4096, TIME), new PutTopicCommand(new Topic(9, "t", 5, DELETING, 4096, TIME, 2)),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS.withLocalRetention(TopicConfig.FOREVER)),
                 new CreateTopicCommand("t", 1, FULL_CONFIG.withLocalRetention(Duration.ZERO), 4096, TIME),
                 new PutTopicCommand(
@@ -276,7 +277,8 @@ class CommandCodecTest {
         QueueId queue = new QueueId("g", PARTITION);
         List<Command<?>> all = new ArrayList<>(QueueCommandMix.of(random, queue, TIME.toEpochMilli()));
         all.addAll(TransactionCommandMix.of(random, queue, TIME.toEpochMilli(), 5, RecordBatch.of(List.of(Records.any(random)))));
-        return all;
+        all.addAll(ConnectionCommandMix.of(random, PARTITION));
+return all;
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.command.ConnectionCommandMix;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Record;
@@ -127,6 +128,10 @@ final class CommandMix {
     }
 
     private Command<?> next() {
+if (random.nextInt(10) == 0) {
+List<Command<?>> each = ConnectionCommandMix.of(random, anyPartition());
+return each.get(random.nextInt(each.size()));
+}
         if (random.nextInt(5) == 0) {
             return anyTransactionCommand();
         }

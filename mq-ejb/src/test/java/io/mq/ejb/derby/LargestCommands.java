@@ -1,5 +1,11 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.broker.connection.ClaimRequest;
+import io.mq.core.command.DeleteSettledCommand;
+import io.mq.core.command.OpenConnectionCommand;
+import io.mq.core.command.PutClaimCommand;
+import io.mq.core.command.ReleaseClaimCommand;
+import io.mq.core.message.Claim;
 import io.mq.core.command.AbortCommand;
 import io.mq.core.command.DecideCommand;
 import io.mq.core.command.EncryptPreparedCommand;
@@ -141,7 +147,8 @@ final class LargestCommands {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(true));
 
-    private static final TopicConfig WITH_LIFETIME =
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+private static final TopicConfig WITH_LIFETIME =
             CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ZERO), Optional.of(true)));
 
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
@@ -184,6 +191,7 @@ final class LargestCommands {
         largest.addSchedule();
         largest.addLargestMessages();
         largest.addAccess();
+largest.addClaims();
         largest.addEncryption();
         return largest.commands;
     }
@@ -243,13 +251,20 @@ final class LargestCommands {
                 new CreateTopicCommand(name(), 1, CONFIG.withLocalRetention(Duration.ZERO), SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(2, 0, CONFIG.withLocalRetention(TopicConfig.FOREVER.minusMillis(1))),
                 new PutTopicCommand(spreadTopic(14, CONFIG.withLocalRetention(Duration.ZERO))),
-                new PutTopicCommand(spreadTopic(11, CONFIG)),
+                new CreateTopicCommand(name(), 1, DELETING, SEGMENT_BYTES_MAX, NOW), new AlterTopicCommand(2, 0, DELETING), new PutTopicCommand(spreadTopic(15, DELETING)), new DeleteSettledCommand(PARTITION, Long.MAX_VALUE), new PutTopicCommand(spreadTopic(11, CONFIG)),
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
                 new AppendCommand(PARTITION, batch(MESSAGES)));
     }
 
-    private void addProducer() {
+    private void addClaims() {
+Claim durable = new Claim(-1, Long.MIN_VALUE, Claim.Kind.DURABLE_SUBSCRIPTION, name(), Claim.State.HELD, 0);
+add(new OpenConnectionCommand(Long.MIN_VALUE, subject(), false),
+new PutClaimCommand(ClaimRequest.of(Long.MIN_VALUE, Long.MAX_VALUE, Claim.Kind.CLIENT_ID, text(Names.CHARS_MAX), "", "", 0).claim()),
+new PutClaimCommand(durable), new ReleaseClaimCommand(durable));
+}
+
+private void addProducer() {
         add(
                 new OpenProducerCommand(Long.MIN_VALUE, 1, NOW),
                 new OpenProducerCommand(Long.MIN_VALUE, 1, NOW, OptionalInt.of(1)),

@@ -1,5 +1,6 @@
 package io.mq.web.representation;
 
+import io.mq.core.message.Lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.message.TopicConfig;
@@ -24,11 +25,11 @@ class TopicJsonTest {
     @Test
     void settingsRoundTripThroughJson() {
         assertMeans(
-                new TopicSettings("7d", 1000L, 10, true, null, null, null),
+                new TopicSettings("7d", 1000L, 10, true, null, null, null, null),
                 new TopicConfig(
                         Optional.of(Duration.ofDays(7)), OptionalLong.of(1000), OptionalInt.of(10), Optional.of(true)));
         assertMeans(
-                new TopicSettings("forever", 0L, null, null, null, null, null),
+                new TopicSettings("forever", 0L, null, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(TopicConfig.FOREVER),
                         OptionalLong.of(TopicConfig.UNLIMITED),
@@ -38,8 +39,9 @@ class TopicJsonTest {
 
     @Test
     void falseDiffersFromOmitted() {
-        assertMeans(new TopicSettings(null, null, null, false, null, null, null), validating(false));
-        assertMeans(new TopicSettings(null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
+        assertMeans(new TopicSettings(null, null, null, false, null, null, null, null), validating(false));
+assertMeans(new TopicSettings(null, null, null, null, null, false, true, null), TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(false), Optional.empty(), Optional.of(true))));
+        assertMeans(new TopicSettings(null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
     @Test
@@ -49,8 +51,8 @@ class TopicJsonTest {
 
     @Test
     void zeroLocalRetentionDiffersFromOff() {
-        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "0"));
-        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, "off"));
+        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "0"));
+        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off"));
 
         assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
                 .contains(Duration.ZERO);

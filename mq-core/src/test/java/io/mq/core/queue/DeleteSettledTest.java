@@ -1,0 +1,108 @@
+package io.mq.core.queue;
+
+import io.mq.batch.Records;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.queue.Settlement.Action;
+
+class DeleteSettledTest extends QueueFixture {
+
+    private void deleteSettled(String topic, boolean keepsUnsettled) {
+        Lifetime lifetime = new Lifetime(Optional.empty(), Optional.of(keepsUnsettled), Optional.empty(), Optional.of(true));
+        fixture.broker().topics().alter(topic, 0, TopicConfig.DEFAULTS.withLifetime(lifetime)).join();
+    }
+
+    private void publishKilobytes(int count) {
+        publish(count, i -> Records.record("x".repeat(1000)));
+    }
+
+    private long segmentBytes() throws IOException {
+        try (Stream<Path> files = Files.walk(fixture.root())) {
+            return files.filter(file -> file.toString().contains(TOPIC) && file.toString().endsWith(".log")).mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+
+    /** Uses a topic without groups to see that retention has checked {@code TOPIC} from now on. */
+    private void assertStartSettlesAt(long offset) {
+        if (!fixture.broker().knowsTopics(List.of("witness"))) {
+            fixture.create("witness", 1);
+            deleteSettled("witness", false);
+        }
+        for (int pass = 0; pass < 2; pass++) {
+            long before = logStart("witness");
+            fixture.publish("witness", "m");
+            await().until(() -> logStart("witness") > before);
+        }
+        assertThat(logStart(TOPIC)).isEqualTo(offset);
+    }
+
+    @Test
+    void topicWithoutGroupsFreesItsDiskUnlessItKeepsUnsettledMessages() throws IOException {
+        deleteSettled(TOPIC, true);
+        publishKilobytes(10);
+        assertStartSettlesAt(0);
+        assertThat(segmentBytes()).isGreaterThan(10_000);
+
+        deleteSettled(TOPIC, false);
+        await().ignoreExceptions().until(() -> segmentBytes() == 0);
+    }
+
+    @Test
+    void queueThatIsNeverEmptyFreesItsDiskAndKeepsWhatIsUnsettled() throws IOException {
+        deleteSettled(TOPIC, true);
+        publishKilobytes(10);
+        settle(receive(9), Action.ACK);
+        assertStartSettlesAt(9);
+        fixture.restart();
+
+        publish(Records.record("last"));
+        settle(receive(1), Action.ACK);
+        await().ignoreExceptions().until(() -> segmentBytes() < 1000);
+        assertThat(texts(receive(5))).containsExactly("last");
+    }
+
+    @Test
+    void leasedMessagesAndLogGroupsHoldTheStart() {
+        publishKilobytes(5);
+        fixture.broker().groups().commit("audit", TOPIC, 0, 1, "").join();
+        List<LeasedMessage> leased = new ArrayList<>(receive(5));
+        leased.remove(3);
+        settle(leased, Action.ACK);
+        deleteSettled(TOPIC, false);
+        assertStartSettlesAt(1);
+
+        fixture.broker().groups().delete("audit").join();
+        assertStartSettlesAt(3);
+    }
+
+    @Test
+    void addedPartitionWaitsForAGroupThatHasNoOffsetInIt() {
+        fixture.broker().topics().alter(TOPIC, 2, TopicConfig.DEFAULTS).join();
+        fixture.broker().groups().commit("audit", TOPIC, 1, 0, "").join();
+        publishKilobytes(1);
+        deleteSettled(TOPIC, false);
+        assertStartSettlesAt(0);
+    }
+
+    @Test
+    void deadLetterCanBeRedrivenAfterItsOriginalIsDeleted() {
+        deleteSettled(TOPIC, true);
+        publish(Records.record("poison"));
+        settle(receive(1), Action.REJECT);
+        await().until(() -> logStart(TOPIC) == 1);
+
+        redrive(RedriveRequest.Action.START);
+        assertThat(await().until(() -> texts(receive(1)), found -> !found.isEmpty())).containsExactly("poison");
+    }
+}

@@ -1,0 +1,26 @@
+package io.mq.core.state;
+
+import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DeleteSettledCommand;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class DeleteSettledCommandTest {
+
+    @Test
+    void stopsAtAnOffsetThatTheProposerDidNotSee() throws IOException {
+        StateFixture fixture = StateFixture.create();
+        PartitionId partition = fixture.apply(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, StateFixture.NOW)).topic().partition(0);
+        fixture.applyAndReveal(new AppendCommand(partition, ShardDataFixture.batch(List.of("a", "b", "c"), StateFixture.NOW)));
+        fixture.apply(new CommitOffsetCommand("late", partition, 1, "", StateFixture.NOW));
+
+        assertThat(fixture.apply(new DeleteSettledCommand(partition, 3))).isEqualTo(1);
+    }
+}
