@@ -5,12 +5,14 @@ import io.mq.jms.internal.client.Options;
 import java.io.Serializable;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.naming.Reference;
+import javax.naming.Referenceable;
 
 /**
  * The JavaBean properties of mq's connection factories. A change affects only connections that are created later. A
  * setter throws {@link IllegalArgumentException} for an invalid value, and null restores the default. Thread-safe.
  */
-public abstract class ConnectionOptions implements Serializable {
+public abstract class ConnectionOptions implements Referenceable, Serializable {
     private static final long serialVersionUID = 1;
 
     private volatile Options options;
@@ -213,6 +215,11 @@ public abstract class ConnectionOptions implements Serializable {
     /** Sets how long sockets and threads are kept for reuse after the last connection closes. Default: 10,000. */
     public void setIdleTimeoutMillis(int idleTimeoutMillis) {
         set(Option.IDLE_TIMEOUT_MILLIS, String.valueOf(idleTimeoutMillis));
+    }
+
+    @Override
+    public Reference getReference() {
+        return MqObjectFactory.referenceTo(this);
     }
 
     @Override

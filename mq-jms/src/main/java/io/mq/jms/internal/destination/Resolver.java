@@ -33,7 +33,7 @@ public final class Resolver {
             requireNoConflict(name, isQueue);
             boolean create = options.flag(Option.AUTO_CREATE) && !destination.isTemporary();
             Destinations destinations = shared.client().destinations();
-            JmsErrors.run(isQueue ? () -> destinations.ensureQueue(name, create) : () -> destinations.ensureTopic(name, create));
+            JmsErrors.run(isQueue ? () -> destinations.ensureQueue(name, create, options.number(Option.MAX_ATTEMPTS)) : () -> destinations.ensureTopic(name, create));
             shared.known().add(name, isQueue);
         }
         return name;

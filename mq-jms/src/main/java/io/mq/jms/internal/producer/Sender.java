@@ -14,6 +14,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.Topic;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -21,6 +22,15 @@ import java.util.function.Supplier;
 
 /** Sends the messages of one session's producers. */
 public final class Sender {
+    /** Properties that instruct Artemis or ActiveMQ, with advice. Ignoring one would silently change the delivery. */
+    private static final Map<String, String> FOREIGN_INSTRUCTIONS = Map.of(
+            "_AMQ_SCHED_DELIVERY", "use setDeliveryDelay",
+            "AMQ_SCHEDULED_DELAY", "use setDeliveryDelay",
+            "AMQ_SCHEDULED_REPEAT", "send each repetition with setDeliveryDelay",
+            "AMQ_SCHEDULED_CRON", "send each repetition with setDeliveryDelay",
+            "_AMQ_DUPL_ID", "remove it, and detect duplicates in the consumer",
+            "_AMQ_LVQ_NAME", "remove it, and skip outdated values in the consumer");
+
     private final ConnectionScope scope;
     private final Supplier<Optional<Transaction>> transaction;
     private final Completions completions = new Completions();
@@ -50,6 +60,11 @@ public final class Sender {
     }
 
     private io.mq.client.Message encode(Message message, MqDestination destination) throws JMSException {
+        for (var instruction : FOREIGN_INSTRUCTIONS.entrySet()) {
+            if (message.propertyExists(instruction.getKey())) {
+                throw new MessageFormatException("mq does not support the property " + instruction.getKey() + "; " + instruction.getValue());
+            }
+        }
         var encoded = MessageEncoder.encode(message);
         return destination instanceof Topic ? encoded.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : encoded;
     }
