@@ -1,5 +1,9 @@
 package io.mq.grpc;
 
+import java.util.ArrayList;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.mq.proto.Drain;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,6 +51,17 @@ class QueueStreamTest {
         List<Message> leased() throws InterruptedException {
             ConsumeResponse response = next();
             return response.hasLeased() ? response.getLeased().getMessagesList() : leased();
+        }
+
+        /** Grants credit, drains, and returns the messages that arrive before the confirmation. */
+        List<Message> pull(int messages) throws InterruptedException {
+            send(ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setMessages(messages).setBytes(1 << 24)).build());
+            send(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
+            List<Message> pulled = new ArrayList<>();
+            for (ConsumeResponse response = next(); !response.hasDrained(); response = next()) {
+                pulled.addAll(response.getLeased().getMessagesList());
+            }
+            return pulled;
         }
 
         void settle(List<Message> messages, Action action) {
@@ -302,5 +317,30 @@ class QueueStreamTest {
         server.queue().deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
 
         assertThatEnd(work.awaitFailure()).hasReason(Reason.TOPIC_DELETED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "jms:color IS NULL"})
+    void drainSendsWhatIsReadyAndDropsTheRemainingCredit(String selector) throws Exception {
+        Work work = open(init(0).setSelector(selector), true);
+        assertThat(work.pull(100)).isEmpty();
+        server.fill("t", 12, 60_000);
+
+        assertThat(work.pull(0)).isEmpty();
+        List<Message> first = work.pull(2);
+        assertThat(first).hasSize(2);
+        assertThat(work.pull(100)).hasSize(10);
+
+        for (int round = 0; round < 20; round++) {
+            work.settle(first, Action.RELEASE);
+            first = work.pull(100);
+            assertThat(first).extracting(Message::getOffset).containsExactly(0L, 1L);
+        }
+    }
+
+    @Test
+    void selectorIsRefusedIfInvalidOrInLogMode() throws Exception {
+        assertThat(open(init(0).setSelector("jms:a IN (1)"), true).awaitFailure()).hasMessageContaining("selector is invalid at character 7");
+        assertThat(open(init(0).setAckMode(AckMode.LOG).setSelector("a"), true).awaitFailure()).hasMessageContaining("only to queue groups");
     }
 }

@@ -23,8 +23,8 @@ final class SelectionScan {
 
     private static final int RECORD_HEAP_BYTES = 300;
 
-    /** The work per round, in characters of selector text. About 25,000 tests of a short selector. */
-    private static final int WORK_MAX = 2 << 20;
+    /** The work per round, in characters of selectors and headers. About 10,000 typical tests. */
+    private static final int WORK_MAX = 4 << 20;
 
     private static final int WORK_PER_MESSAGE = 64;
 
@@ -53,11 +53,13 @@ final class SelectionScan {
 
     /** Returns empty for a damaged or deleted record. */
     Optional<QueuedRecord> read(Entry entry) {
-        return records.computeIfAbsent(entry.offset(), offset -> content(entry).map(record -> {
+        Optional<QueuedRecord> message = records.computeIfAbsent(entry.offset(), offset -> content(entry).map(record -> {
             readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
             return new QueuedRecord(
                     topic, backlog.id().partition().partition(), offset, Instant.ofEpochMilli(entry.appendedAt()), record);
         }));
+        work += message.map(QueuedRecord::record).map(record -> record.sizeInBytes() - record.payload().remaining()).orElse(0);
+        return message;
     }
 
     private Optional<Record> content(Entry entry) {

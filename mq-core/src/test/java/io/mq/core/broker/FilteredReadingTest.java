@@ -287,6 +287,14 @@ class FilteredReadingTest {
     }
 
     @Test
+    void messagePastItsAbsoluteExpiryIsNotDelivered() {
+        publish(Compression.NONE, List.of(new Header("mq.expires", "1"), new Header("mq.expires", "99999999999999")));
+
+        consume("", 100).awaitOffsets(List.of(1L));
+        assertThat(fetchBatches(0)).containsExactly(1L);
+    }
+
+    @Test
     void scheduledMessagesExpireAfterBeingMergedIntoOneBatch() {
         for (int i = 0; i < 2; i++) {
             RecordBatch batch = RecordBatch.of(List.of(Records.record("k", end++ + " ", BRIEF)));
