@@ -11,6 +11,7 @@ cli_jar=$home/mq-cli.jar
 bench_jar=$home/mq-bench.jar
 chaos_jar=$home/mq-chaos.jar
 kafka_lib=
+artemis_lib=
 jvm_options=$home/server-config/jvm.options
 cache=${XDG_CACHE_HOME:-${HOME:-/dev/null}/.cache}/mq
 heap_percent=
@@ -159,7 +160,7 @@ with_servers() {
 bench() {
     if [ -t 2 ]; then is_terminal=true; else is_terminal=false; fi
     with_servers -Xms1g -Xmx1g -XX:+UseParallelGC -Dmq.bench.kafka-lib="$kafka_lib" \
-        -Dmq.bench.terminal="$is_terminal" -jar "$bench_jar" "$@"
+        -Dmq.bench.artemis-lib="$artemis_lib" -Dmq.bench.terminal="$is_terminal" -jar "$bench_jar" "$@"
 }
 
 chaos() {

@@ -45,6 +45,11 @@
       <fileset dir="src/licenses"/>
     </copy>
     <copy tofile="${programs}/licenses/Apache-2.0.txt" file="../LICENSE"/>
+    <unzip dest="${programs}/licenses">
+      <fileset dir="${programs}/lib" includes="jakarta.jms-api-*.jar"/>
+      <patternset includes="META-INF/LICENSE.md"/>
+      <mergemapper to="EPL-2.0.txt"/>
+    </unzip>
     <copy todir="${programs}/licenses/payara" flatten="true">
       <fileset dir="target/payara"/>
     </copy>

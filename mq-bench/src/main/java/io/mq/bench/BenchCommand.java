@@ -7,6 +7,7 @@ import io.mq.bench.echo.UnaryCommand;
 import io.mq.bench.groups.ClustersCommand;
 import io.mq.bench.groups.GroupsCommand;
 import io.mq.bench.groups.MembersCommand;
+import io.mq.bench.jms.JmsCommand;
 import io.mq.bench.latency.LatencyCommand;
 import io.mq.bench.load.ConsumeCommand;
 import io.mq.bench.load.MixedCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.ScopeType;
             FiltersCommand.class,
             PeersCommand.class,
             QueuesCommand.class,
+            JmsCommand.class,
             QueueStateCommand.class,
             DelayedCommand.class,
             SnapshotCommand.class,

@@ -127,6 +127,6 @@ class ArchiveIT {
     @EnabledOnOs(OS.LINUX)
     void checksumsMatchThePackages() throws IOException {
         assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS"))
-                .contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK");
+                .contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK", ".rar: OK", "-all.jar: OK");
     }
 }

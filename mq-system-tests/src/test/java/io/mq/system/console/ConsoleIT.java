@@ -225,7 +225,7 @@ class ConsoleIT {
     }
 
     @Test
-    void transactionsInDoubtAreForcedAndForgotten() {
+    void transactionsInDoubtAreForcedAndForgotten() throws IOException {
         api.createTopic("payments");
         String longest = "1:" + "ab".repeat(64) + ":" + "cd".repeat(64);
         prepare("1:aa:01", "paid");

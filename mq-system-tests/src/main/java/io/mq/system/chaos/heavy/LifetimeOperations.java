@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.mq.batch.Compression;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.DeliveryState;
-import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
@@ -50,7 +49,7 @@ final class LifetimeOperations {
         AtomicLong dueSoon = new AtomicLong();
         AtomicLong all = new AtomicLong();
         app.expect(api -> {
-            TopicDescription found = describe(api, topic);
+            TopicDescription found = topic.describe(api);
             return Promise.breachIf(
                     found.getMessages() < dueSoon.get() || found.getMessages() + found.getScheduled() < all.get(),
                     "%s: %s messages were scheduled and %s of them are due, but it has %d and %d scheduled"
@@ -69,13 +68,6 @@ final class LifetimeOperations {
             all.addAndGet(count);
             dueSoon.addAndGet(isDueSoon ? count : 0);
         });
-    }
-
-    private static TopicDescription describe(Api api, Topic topic) {
-        return api.grpc()
-                .describeTopic(
-                        DescribeTopicRequest.newBuilder().setName(topic.name()).build())
-                .getTopic();
     }
 
     /**
@@ -206,7 +198,7 @@ final class LifetimeOperations {
                                 .setName(topic.name())
                                 .build()));
                 app.expect(api -> Promise.breachIf(
-                        Application.ifPresent(() -> describe(api, topic)),
+                        Application.ifPresent(() -> topic.describe(api)),
                         topic.name() + " was deleted but exists again"));
                 return;
             }

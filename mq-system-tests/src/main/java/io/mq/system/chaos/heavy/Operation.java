@@ -25,7 +25,11 @@ enum Operation {
     DELETION(LifetimeOperations::deletionUnderLoad),
     FULL_DISK(LifetimeOperations::fullDisk),
     SLOW_CLIENTS(SlowClientOperations::slowClients),
-    DEAD_CLIENTS(SlowClientOperations::deadClients);
+    DEAD_CLIENTS(SlowClientOperations::deadClients),
+    TRANSACTIONS(TransactionOperations::transactions),
+    PREPARED(TransactionOperations::preparedTransactions),
+    TEMPORARY_QUEUES(JmsOperations::temporaryQueues),
+    UNMATCHED_SELECTORS(JmsOperations::unmatchedSelectors);
 
     @SuppressWarnings("ImmutableEnumChecker") // The method references are stateless.
     private final BiConsumer<Application, RandomChoices> body;

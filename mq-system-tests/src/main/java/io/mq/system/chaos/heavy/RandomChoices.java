@@ -38,6 +38,11 @@ final class RandomChoices {
         };
     }
 
+    /** Returns a random id other than 0. */
+    long id() {
+        return random.nextLong() | 1;
+    }
+
     boolean oneIn(int odds) {
         return random.nextInt(odds) == 0;
     }

@@ -5,10 +5,12 @@ import com.google.protobuf.ByteString;
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
 import io.mq.batch.Record.Header;
+import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.Record;
 import io.mq.proto.RecordBatch;
+import io.mq.proto.TopicDescription;
 import io.mq.system.chaos.workload.Calls;
 import java.util.Base64;
 import java.util.HashMap;
@@ -45,6 +47,12 @@ record Topic(Application owner, String name, int partitions, TopicLedger ledger)
                             .toList()));
         }
         return Calls.toProto(builder.build());
+    }
+
+    TopicDescription describe(Api api) {
+        return api.grpc()
+                .describeTopic(DescribeTopicRequest.newBuilder().setName(name).build())
+                .getTopic();
     }
 
     void publish(int partition, RecordBatch batch) {

@@ -1,0 +1,97 @@
+package io.mq.bench.jms;
+
+import io.mq.bench.peers.broker.BrokerProcess;
+import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.server.Directories;
+import io.mq.testkit.process.Ports;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.XAConnectionFactory;
+import java.io.Closeable;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Starts an Artemis broker that fsyncs before it confirms a send or a commit, as mq does. */
+final class Artemis {
+
+    private static final String BROKER_XML = """
+            <configuration xmlns="urn:activemq">
+              <core xmlns="urn:activemq:core">
+                <security-enabled>false</security-enabled>
+                <journal-type>NIO</journal-type>
+                <journal-datasync>true</journal-datasync>
+                <journal-buffer-timeout>%d</journal-buffer-timeout>
+                <journal-pool-files>10</journal-pool-files>
+                <max-disk-usage>-1</max-disk-usage>
+                <acceptors>
+                  <acceptor name="core">tcp://127.0.0.1:%d</acceptor>
+                </acceptors>
+              </core>
+            </configuration>
+            """;
+
+    private Artemis() {}
+
+    /** @param bufferTimeoutNanos how long Artemis collects writes for one fsync */
+    static Provider start(int bufferTimeoutNanos, CleanupStack cleanup) throws IOException {
+        Path libraries = libraries();
+        Path directory = Files.createTempDirectory("mq-bench-artemis");
+        cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
+        int port = Ports.free();
+        Path config =
+                Files.writeString(directory.resolve("broker.xml"), BROKER_XML.formatted(bufferTimeoutNanos, port));
+        List<String> command = List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-Xms512m",
+                "-Xmx2g",
+                "-XX:+UseG1GC",
+                "-cp",
+                libraries.resolve("*") + File.pathSeparator + System.getProperty("java.class.path"),
+                ArtemisMain.class.getName(),
+                config.toUri().toString());
+        cleanup.register(() -> BrokerProcess.launch(directory, command)).awaitPort(port);
+        return connect(clientLoader(libraries), port);
+    }
+
+    private static Path libraries() throws IOException {
+        String directory = System.getProperty("mq.bench.artemis-lib", "");
+        if (directory.isEmpty() || !Files.isDirectory(Path.of(directory))) {
+            throw new IOException("Artemis is not part of mq's packages; run ./mq bench jms in a checkout of mq");
+        }
+        return Path.of(directory).toAbsolutePath();
+    }
+
+    private static Provider connect(ClassLoader loader, int port) throws IOException {
+        try {
+            Object factory = loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
+                    .getConstructor(String.class)
+                    .newInstance("tcp://127.0.0.1:" + port);
+            return new Provider((ConnectionFactory) factory, (XAConnectionFactory) factory);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot create Artemis' connection factory", e);
+        }
+    }
+
+    /** Artemis needs another version of Netty, so its client shares only the Jakarta Messaging API with this program. */
+    private static ClassLoader clientLoader(Path libraries) throws IOException {
+        ClassLoader api = new ClassLoader(ClassLoader.getPlatformClassLoader()) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                return name.startsWith("jakarta.jms.") ? Class.forName(name) : super.findClass(name);
+            }
+        };
+        List<URL> urls = new ArrayList<>();
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(libraries, "*.jar")) {
+            for (Path jar : jars) {
+                urls.add(jar.toUri().toURL());
+            }
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), api);
+    }
+}

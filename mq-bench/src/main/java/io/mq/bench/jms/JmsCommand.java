@@ -1,0 +1,135 @@
+package io.mq.bench.jms;
+
+import io.mq.bench.compare.Median;
+import io.mq.bench.option.OutputMixin;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.server.ServerMixin;
+import io.mq.jms.MqConnectionFactory;
+import io.mq.jms.MqXAConnectionFactory;
+import jakarta.jms.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Measures each workload on mq and on Artemis in turn, so that changing load on the machine affects both equally. */
+@Command(
+        name = "jms",
+        description = {
+            "Compare mq's Jakarta Messaging provider with Apache Artemis.",
+            "Both brokers use fsync, and both clients have default settings. Messages are persistent and have 1 KiB."
+                    + " Results are messages per second, unless their name ends in 'ms'. Takes six minutes."
+        },
+        sortOptions = false)
+public final class JmsCommand implements Callable<Integer> {
+
+    private enum Workload {
+        SEND_1,
+        SEND_16,
+        RECEIVE_AUTO,
+        RECEIVE_DUPS_OK,
+        TRANSACTED_1,
+        TRANSACTED_100,
+        XA,
+        REQUEST_REPLY_P99_MS;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "WORKLOAD",
+            description = "Workloads to run: ${COMPLETION-CANDIDATES}. Default: all.")
+    private List<Workload> workloads = List.of(Workload.values());
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Number of rounds after a warm-up round. Medians are reported. Default: 3.")
+    private int rounds = 3;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Duration of each measurement. Default: 4.")
+    private int seconds = 4;
+
+    @Option(
+            names = "--artemis-buffer-timeout",
+            paramLabel = "NANOS",
+            converter = WholeNumber.FromOne.class,
+            description =
+                    "Artemis' journal-buffer-timeout. It should be at most the time of one fsync. Default: 100000.")
+    private int bufferTimeoutNanos = 100_000;
+
+    @Mixin
+    private OutputMixin output;
+
+    @Override
+    public Integer call() throws Exception {
+        Map<Workload, List<Double>> mqResults = new LinkedHashMap<>();
+        Map<Workload, List<Double>> artemisResults = new LinkedHashMap<>();
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            Provider artemis = Artemis.start(bufferTimeoutNanos, cleanup);
+            String address = cleanup.register(() -> ServerMixin.start(false, Map.of()))
+                    .endpoint()
+                    .address();
+            Provider mq = new Provider(new MqConnectionFactory(address), new MqXAConnectionFactory(address));
+            for (int round = 0; round <= rounds; round++) {
+                for (Workload workload : workloads) {
+                    double ofArtemis = measure(workload, artemis);
+                    double ofMq = measure(workload, mq);
+                    output.progress(System.out)
+                            .accept("%-8s %-21s mq %,10.1f   Artemis %,10.1f"
+                                    .formatted(round == 0 ? "warm-up" : "round " + round, workload, ofMq, ofArtemis));
+                    if (round > 0) {
+                        mqResults
+                                .computeIfAbsent(workload, key -> new ArrayList<>())
+                                .add(ofMq);
+                        artemisResults
+                                .computeIfAbsent(workload, key -> new ArrayList<>())
+                                .add(ofArtemis);
+                    }
+                }
+            }
+        }
+        Map<String, Object> results = new LinkedHashMap<>();
+        for (Workload workload : workloads) {
+            double mq = Median.of(mqResults.get(workload));
+            double artemis = Median.of(artemisResults.get(workload));
+            results.put(
+                    workload.toString(), new TreeMap<>(Map.of("mq", mq, "artemis", artemis, "ratio", mq / artemis)));
+        }
+        output.print(results, System.out);
+        return 0;
+    }
+
+    private double measure(Workload workload, Provider provider) throws Exception {
+        try (JmsLoad load = new JmsLoad(provider, Duration.ofSeconds(seconds))) {
+            return switch (workload) {
+                case SEND_1 -> load.send(1);
+                case SEND_16 -> load.send(16);
+                case RECEIVE_AUTO -> load.receive(Session.AUTO_ACKNOWLEDGE);
+                case RECEIVE_DUPS_OK -> load.receive(Session.DUPS_OK_ACKNOWLEDGE);
+                case TRANSACTED_1 -> load.transacted(1);
+                case TRANSACTED_100 -> load.transacted(100);
+                case XA -> load.xa();
+                case REQUEST_REPLY_P99_MS -> load.requestReplyP99();
+            };
+        }
+    }
+}
