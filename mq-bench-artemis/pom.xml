@@ -13,6 +13,13 @@
   <name>mq-bench-artemis</name>
   <description>Collects the jars of the Artemis broker and client that mq is compared with. Only the Artemis processes load them.</description>
 
+  <!-- The versions that Artemis ships, in place of mq's. -->
+  <properties>
+    <netty.version>4.1.137.Final</netty.version>
+    <slf4j.version>2.0.18</slf4j.version>
+    <enforcer.skip>true</enforcer.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.artemis</groupId>

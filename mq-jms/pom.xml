@@ -106,6 +106,18 @@
 
   <build>
     <plugins>
+      <!-- ConnectionMetaData reads the provider's version from the manifest. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
       <!-- Builds mq-jms-all.jar. An application server can show this jar to all of its applications, which may have
            their own mq-client or protobuf. So everything is relocated except LZ4 and Zstandard, whose native code
            depends on their package names. -->

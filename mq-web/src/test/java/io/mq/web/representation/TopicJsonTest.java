@@ -40,10 +40,7 @@ class TopicJsonTest {
     @Test
     void falseDiffersFromOmitted() {
         assertMeans(new TopicSettings(null, null, null, false, null, null, null, null), validating(false));
-<<<<<<< Updated upstream
 assertMeans(new TopicSettings(null, null, null, null, null, false, true, null), TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(false), Optional.empty(), Optional.of(true))));
-=======
->>>>>>> Stashed changes
         assertMeans(new TopicSettings(null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
