@@ -1,8 +1,8 @@
 package io.mq.web.representation;
 
-import io.mq.core.message.Lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import java.time.Duration;
@@ -40,7 +40,10 @@ class TopicJsonTest {
     @Test
     void falseDiffersFromOmitted() {
         assertMeans(new TopicSettings(null, null, null, false, null, null, null, null), validating(false));
-assertMeans(new TopicSettings(null, null, null, null, null, false, true, null), TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(false), Optional.empty(), Optional.of(true))));
+        assertMeans(
+                new TopicSettings(null, null, null, null, null, false, true, null),
+                TopicConfig.DEFAULTS.withLifetime(
+                        new Lifetime(Optional.empty(), Optional.of(false), Optional.empty(), Optional.of(true))));
         assertMeans(new TopicSettings(null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
