@@ -13,6 +13,7 @@ import io.mq.proto.PublishResponse;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.system.console.ClusterConsoleChecks;
+import io.mq.system.jms.JmsFailoverChecks;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -83,7 +84,7 @@ class ClusterIT extends ConsumersContract {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void clusterKeepsSingleNodeDataAndSurvivesNodeLoss(@TempDir Path home) throws IOException {
+    void clusterKeepsSingleNodeDataAndSurvivesNodeLoss(@TempDir Path home) throws Exception {
         List<String> acknowledged = new ArrayList<>(List.of("before"));
         TestClient follower = servers.client(1);
         for (int i = 0; i < 20; i++) {
@@ -92,7 +93,7 @@ class ClusterIT extends ConsumersContract {
         }
         assertThat(read(follower, acknowledged.size())).isEqualTo(acknowledged);
 
-        servers.kill(0);
+        JmsFailoverChecks.assertSurvives(List.of(servers.grpcAddress(0), servers.grpcAddress(1)), () -> servers.kill(0));
         publishWithRetry(follower, "after");
         acknowledged.add("after");
 

@@ -17,6 +17,7 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.system.jms.JmsSecurityChecks;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
@@ -127,6 +128,7 @@ class SecureIT {
                             .isEqualTo("from before");
                     assertCertificateSignsIn(server, options, administrator);
                     assertJwtSignsIn(server, sso, administrator);
+JmsSecurityChecks.assertEnforced(server.grpcAddress(), administrator.authorities().orElseThrow(), directory.resolve("shop.pem"), (method, path, json) -> change(server, administrator, method, path, json));
                 } else {
                     assertEveryCallIsAuthorized(server, administrator);
                     assertUnknownNameIsAWrongPassword(server, administrator);
