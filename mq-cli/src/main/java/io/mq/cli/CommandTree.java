@@ -16,6 +16,7 @@ import io.mq.cli.command.SnapshotCommand;
 import io.mq.cli.command.StatusCommand;
 import io.mq.cli.command.TailCommand;
 import io.mq.cli.command.TopicCommand;
+import io.mq.cli.command.TransactionCommand;
 import io.mq.cli.command.UserCommand;
 import io.mq.cli.shell.Shell;
 import java.util.Comparator;
@@ -42,6 +43,7 @@ final class CommandTree {
             MessageCommand.class,
             GroupCommand.class,
             DeadLettersCommand.class,
+            TransactionCommand.class,
             BackupCommand.class,
             SnapshotCommand.class,
             ClusterCommand.class,

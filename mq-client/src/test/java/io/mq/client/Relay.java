@@ -57,7 +57,11 @@ final class Relay implements AutoCloseable {
     }
 
     MqClient client() {
-        return MqClient.forAddress("127.0.0.1", serverSocket.getLocalPort()).build();
+        return builder().build();
+    }
+
+    MqClient.Builder builder() {
+        return MqClient.forAddress("127.0.0.1", serverSocket.getLocalPort());
     }
 
     /** Drops all responses until the next {@link #cut}. */

@@ -69,6 +69,24 @@ class TracingTest extends WithRealBroker {
     }
 
     @Test
+    void transactionalSendsEndWithTheirTransactionAndReceiversLinkToThem() {
+        Transaction committed = traced.transaction();
+        committed.send(TOPIC, Message.of("a"));
+        assertThat(spans("send mails")).isEmpty();
+        REQUEST.wrap(committed::commit).run();
+        try (Transaction abandoned = traced.transaction()) {
+            abandoned.schedule(TOPIC, Message.of("b"), HOUR);
+        }
+        next(traced.receiver(receiving().build()));
+
+        assertThat(span("commit").getParentSpanId()).isEqualTo(PARENT);
+        assertThat(values("schedule mails", "error.type")).containsExactly("TRANSACTION_ROLLED_BACK");
+        assertThat(span("poll mails").getLinks())
+                .extracting(link -> link.getSpanContext().getSpanId())
+                .containsExactly(span("send mails").getSpanId());
+    }
+
+    @Test
     void sendsContinueTheCallersTraceAndPollsLinkToThem() {
         CompletableFuture<Span> inCallback = new CompletableFuture<>();
         REQUEST.wrap(() -> sender.send(Message.of("a"), (published, failure) -> inCallback.complete(Span.current())))

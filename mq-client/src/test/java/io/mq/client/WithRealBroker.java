@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -85,6 +86,27 @@ abstract class WithRealBroker {
             deliveries.add(message.payloadText() + "#" + message.attempt());
             listener.onMessage(message);
         });
+    }
+
+    static ReceiverConfig.Builder receiving() {
+        return ReceiverConfig.group(GROUP, TOPIC);
+    }
+
+    static LeasedMessage next(QueueReceiver receiver) {
+        return receiver.poll(HOUR).orElseThrow();
+    }
+
+    /** Polls until no message is ready, and returns the messages as {@code payload#attempt}. */
+    static List<String> remaining(QueueReceiver receiver) {
+        return Stream.generate(() -> receiver.poll(Duration.ZERO))
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .map(message -> message.payloadText() + "#" + message.attempt())
+                .toList();
+    }
+
+    long stored(String topic) {
+        return admin.describeTopic(topic).join().messages();
     }
 
     QueueFigures queueStats() {

@@ -95,8 +95,16 @@ public final class TransactedOffsets {
         List<AssignedPartition> ahead = new ArrayList<>();
         lock.run(() -> ranges.forEach((name, range) -> assignments
                 .find(name)
-                .filter(current -> !current.revoked && Math.max(current.committed, range.from) < Math.min(current.position, range.toExclusive))
-                .ifPresent(ahead::add)));
+                .filter(current -> Math.max(current.committed, range.from) < Math.min(current.position, range.toExclusive))
+                .ifPresent(current -> {
+                    if (current.revoked) {
+                        // The next owner redelivers. Until then, no transaction may commit past these messages.
+                        current.position = current.committed;
+                        current.processed = current.committed;
+                    } else {
+                        ahead.add(current);
+                    }
+                })));
         ahead.forEach(assignments::abandon);
         if (!ahead.isEmpty()) {
             restartStream.run();
