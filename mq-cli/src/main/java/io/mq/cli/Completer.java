@@ -113,6 +113,10 @@ final class Completer {
                 node().get(Route.of("snapshots")).objects("snapshots").stream()
                         .map(snapshot -> snapshot.text("id"))
                         .toList();
+            case "XID" ->
+                node().get(Route.of("transactions")).objects("transactions").stream()
+                        .map(transaction -> transaction.text("xid"))
+                        .toList();
             case "CONTEXT" -> ContextStore.open(shell).names();
             case "POSITION" -> List.of("earliest", "latest");
             default -> label.contains("|") ? List.of(label.split("\\|")) : List.of();

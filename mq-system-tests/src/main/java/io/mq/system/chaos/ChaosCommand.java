@@ -96,7 +96,7 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "log",
             description =
-                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. Default: log.")
+                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. transactions: clients that move messages through five topics in local and XA transactions; each message must reach each topic exactly once. Default: log.")
     private String consumers;
 
     @Option(
@@ -274,16 +274,20 @@ public final class ChaosCommand implements Callable<Integer> {
         if (released != null && isSecured) {
             throw bad("--secure supports only this version, so it cannot be combined with --upgrade-from");
         }
-        if (!hasQueueWorkers() && !consumers.equals("log")) {
-            throw bad("--consumers=%s: unknown kind; use log or queue".formatted(consumers));
+        if (!hasQueueWorkers() && !hasTransactions() && !consumers.equals("log")) {
+            throw bad("--consumers=%s: unknown kind; use log, queue or transactions".formatted(consumers));
         }
-        if (hasQueueWorkers() && (groups > 0 || released != null)) {
+        if (!consumers.equals("log") && (groups > 0 || released != null)) {
             throw bad(
-                    "--groups and --upgrade-from require log groups, so they cannot be combined with --consumers queue");
+                    "--groups and --upgrade-from require log groups, so they cannot be combined with --consumers " + consumers);
         }
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
         }
+    }
+
+    private boolean hasTransactions() {
+        return consumers.equals("transactions");
     }
 
     private boolean hasQueueWorkers() {
@@ -365,6 +369,8 @@ public final class ChaosCommand implements Callable<Integer> {
             }
             if (hasQueueWorkers()) {
                 run.withQueueWorkers();
+} else if (hasTransactions()) {
+run.withTransactions();
             }
             if (groups > 0) {
                 run.withRebalancingGroups(groups);
@@ -423,6 +429,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 ChaosRun run = new ChaosRun(own, share, chosenSeed + i, progress).with(settings);
                 if (hasQueueWorkers()) {
                     run.withQueueWorkers();
+} else if (hasTransactions()) {
+run.withTransactions();
                 }
                 tasks.add((isSecured ? run.secured() : run)::run);
             }

@@ -2,6 +2,7 @@ package io.mq.system.chaos;
 
 import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.queue.QueueWorkload;
+import io.mq.system.chaos.transaction.TransactionWorkload;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.Findings;
@@ -73,6 +74,12 @@ public final class ChaosRun {
         this.random = new Random(seed);
         this.workload = LogWorkload.ofOneServer(seed);
         this.findings = new Findings(progress);
+    }
+
+    /** Moves messages between topics in transactions instead of consuming them with log groups. */
+    public ChaosRun withTransactions() {
+        workload = TransactionWorkload.ofOneServer(seed);
+        return this;
     }
 
     /** Consumes with the workers of a queue group instead of log groups. */

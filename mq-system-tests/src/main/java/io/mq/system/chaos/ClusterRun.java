@@ -6,6 +6,7 @@ import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.fault.Upgrade;
 import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.queue.QueueWorkload;
+import io.mq.system.chaos.transaction.TransactionWorkload;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
@@ -167,6 +168,12 @@ public final class ClusterRun {
     /** Limits the rate of all producers, which shortens a run on a small machine. */
     public ClusterRun paced() {
         workload = LogWorkload.paced(seed);
+        return this;
+    }
+
+    /** Moves messages between topics in transactions instead of consuming them with log groups. */
+    public ClusterRun withTransactions() {
+        workload = TransactionWorkload.ofACluster(seed);
         return this;
     }
 

@@ -6,6 +6,7 @@ import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.QueueFigures;
+import io.mq.system.chaos.workload.TopicReader;
 import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;

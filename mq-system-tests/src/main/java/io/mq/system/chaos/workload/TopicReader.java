@@ -1,4 +1,4 @@
-package io.mq.system.chaos.queue;
+package io.mq.system.chaos.workload;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -8,16 +8,13 @@ import io.mq.proto.PartitionDescription;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.TopicDescription;
-import io.mq.system.chaos.workload.Connection;
-import io.mq.system.chaos.workload.Findings;
-import io.mq.system.chaos.workload.Workload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** Incrementally reads a topic from which nothing is deleted. */
-final class TopicReader {
+public final class TopicReader {
 
     private static final int PAGE_MESSAGES = 1000;
 
@@ -27,13 +24,13 @@ final class TopicReader {
     /** How far each partition has been read. */
     private final Map<Integer, Long> ends = new HashMap<>();
 
-    TopicReader(String topic, Consumer<Message> sink) {
+    public TopicReader(String topic, Consumer<Message> sink) {
         this.topic = topic;
         this.sink = sink;
     }
 
     /** Describes a topic. A missing topic, such as a dead-letter topic before its first use, has no partitions. */
-    static TopicDescription describe(Connection connection, String topic) {
+    public static TopicDescription describe(Connection connection, String topic) {
         DescribeTopicRequest request =
                 DescribeTopicRequest.newBuilder().setName(topic).build();
         try {
@@ -49,7 +46,7 @@ final class TopicReader {
     }
 
     /** Passes the new messages to the sink, or all messages if {@code isFull} is set. */
-    void read(Connection connection, boolean isFull, Findings findings) {
+    public void read(Connection connection, boolean isFull, Findings findings) {
         Map<Integer, Long> before = Map.copyOf(ends);
         ends.clear();
         for (PartitionDescription log : describe(connection, topic).getPartitionsList()) {
@@ -85,7 +82,7 @@ final class TopicReader {
         ends.put(log.getPartition(), next);
     }
 
-    long messages() {
+    public long messages() {
         return ends.values().stream().mapToLong(Long::longValue).sum();
     }
 }
