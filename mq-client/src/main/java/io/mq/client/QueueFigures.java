@@ -34,22 +34,37 @@ public record QueueFigures(
 
     /** Creates statistics without prepared messages. */
     public QueueFigures(
-        String topic,
-        long ready,
-        long leased,
-        long delayed,
-        long blocked,
-        long parked,
-        long dead,
-        Duration oldestAge,
-        long acknowledged,
-        long filtered,
-        long expired,
-        long removed,
-        long stateBytes,
-        RedriveProgress redrive) {
- this(topic, ready, leased, delayed, blocked, parked, dead, oldestAge, acknowledged, filtered, expired, removed, stateBytes, redrive, 0);
-}
+            String topic,
+            long ready,
+            long leased,
+            long delayed,
+            long blocked,
+            long parked,
+            long dead,
+            Duration oldestAge,
+            long acknowledged,
+            long filtered,
+            long expired,
+            long removed,
+            long stateBytes,
+            RedriveProgress redrive) {
+        this(
+                topic,
+                ready,
+                leased,
+                delayed,
+                blocked,
+                parked,
+                dead,
+                oldestAge,
+                acknowledged,
+                filtered,
+                expired,
+                removed,
+                stateBytes,
+                redrive,
+                0);
+    }
 
     static QueueFigures of(io.mq.proto.QueueFigures proto) {
         return new QueueFigures(
@@ -66,6 +81,7 @@ public record QueueFigures(
                 proto.getExpired(),
                 proto.getRemoved(),
                 proto.getStateBytes(),
-                RedriveProgress.of(proto.getRedrive()), proto.getPrepared());
+                RedriveProgress.of(proto.getRedrive()),
+                proto.getPrepared());
     }
 }

@@ -1,10 +1,8 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
-import io.mq.core.broker.shard.TransactionMemory;
-import io.mq.core.state.ShardState;
-import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.fetch.MessageFetcher;
@@ -425,7 +423,13 @@ final class BrokerAssembly {
                 platform.clock(),
                 platform.nanoClock());
         maintenance.startOn(threads.maintenance());
-        Connections connections = new Connections(config.connections(), shards, levels, new Destinations(shards, topics, groups, starter), delivery::execute, platform);
+        Connections connections = new Connections(
+                config.connections(),
+                shards,
+                levels,
+                new Destinations(shards, topics, groups, starter),
+                delivery::execute,
+                platform);
         connections.startOn(threads.maintenance());
         BrokerMaintenance.repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
             if (reserve.adjust(shards.state().topicCount())) {

@@ -55,7 +55,8 @@ public enum CommandType {
     CONFIGURE_GROUP(50, FeatureLevels.QUEUES, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
     LEASE(51, FeatureLevels.QUEUES, LeaseCommand.class, packed(LeaseCommand::unpack)),
     /** Stores a filter in the strict dialect, which mq 0.3.0 cannot parse. */
-    CONFIGURE_STRICT_GROUP(100, FeatureLevels.RELEASE_0_4, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
+    CONFIGURE_STRICT_GROUP(
+            100, FeatureLevels.RELEASE_0_4, ConfigureGroupCommand.class, packed(ConfigureGroupCommand::unpack)),
     LEASE_CHOSEN(101, FeatureLevels.RELEASE_0_4, LeaseCommand.class, packed(LeaseCommand::unpackWithChoices)),
     SETTLE(52, FeatureLevels.QUEUES, SettleCommand.class, packed(SettleCommand::unpack)),
     COPY_MESSAGES(53, FeatureLevels.QUEUES, CopyMessagesCommand.class, packed(CopyMessagesCommand::unpack)),
@@ -84,16 +85,22 @@ public enum CommandType {
     PREPARE(91, FeatureLevels.RELEASE_0_4, PrepareCommand.class, packed(PrepareCommand::unpack)),
     DECIDE(92, FeatureLevels.RELEASE_0_4, DecideCommand.class, packed(DecideCommand::unpack)),
     ABORT(93, FeatureLevels.RELEASE_0_4, AbortCommand.class, packed(AbortCommand::unpack)),
-    FORGET_TRANSACTION(94, FeatureLevels.RELEASE_0_4, ForgetTransactionCommand.class, packed(ForgetTransactionCommand::unpack)),
-    EXPIRE_TRANSACTORS(95, FeatureLevels.RELEASE_0_4, ExpireTransactorsCommand.class, packed(ExpireTransactorsCommand::unpack)),
-    ENCRYPT_PREPARED(96, FeatureLevels.RELEASE_0_4, EncryptPreparedCommand.class, packed(EncryptPreparedCommand::unpack)),
+    FORGET_TRANSACTION(
+            94, FeatureLevels.RELEASE_0_4, ForgetTransactionCommand.class, packed(ForgetTransactionCommand::unpack)),
+    EXPIRE_TRANSACTORS(
+            95, FeatureLevels.RELEASE_0_4, ExpireTransactorsCommand.class, packed(ExpireTransactorsCommand::unpack)),
+    ENCRYPT_PREPARED(
+            96, FeatureLevels.RELEASE_0_4, EncryptPreparedCommand.class, packed(EncryptPreparedCommand::unpack)),
     OPEN_CONNECTION(105, FeatureLevels.RELEASE_0_4, OpenConnectionCommand.class, packed(OpenConnectionCommand::unpack)),
     PUT_CLAIM(106, FeatureLevels.RELEASE_0_4, PutClaimCommand.class, packed(PutClaimCommand::unpack)),
     RELEASE_CLAIM(107, FeatureLevels.RELEASE_0_4, ReleaseClaimCommand.class, packed(ReleaseClaimCommand::unpack)),
     DELETE_SETTLED(108, FeatureLevels.RELEASE_0_4, DeleteSettledCommand.class, packed(DeleteSettledCommand::unpack)),
-    CREATE_TOPIC_WITH_DELETE_SETTLED(109, FeatureLevels.RELEASE_0_4, CreateTopicCommand.class, CreateTopicCommand::readWithDeleteSettled),
-    ALTER_TOPIC_WITH_DELETE_SETTLED(110, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readWithDeleteSettled),
-    PUT_TOPIC_WITH_DELETE_SETTLED(111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled);
+    CREATE_TOPIC_WITH_DELETE_SETTLED(
+            109, FeatureLevels.RELEASE_0_4, CreateTopicCommand.class, CreateTopicCommand::readWithDeleteSettled),
+    ALTER_TOPIC_WITH_DELETE_SETTLED(
+            110, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readWithDeleteSettled),
+    PUT_TOPIC_WITH_DELETE_SETTLED(
+            111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled);
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

@@ -12,7 +12,8 @@ import io.mq.core.message.Unpacker;
  *
  * @param isHeuristic whether an operator forces the decision; ignored by a participant
  */
-public record DecideCommand(String id, boolean isCommit, boolean isHeuristic, long now) implements PackedCommand<TransactionResult> {
+public record DecideCommand(String id, boolean isCommit, boolean isHeuristic, long now)
+        implements PackedCommand<TransactionResult> {
 
     @Override
     public CommandType type() {

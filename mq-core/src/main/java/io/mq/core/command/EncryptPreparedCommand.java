@@ -1,19 +1,20 @@
 package io.mq.core.command;
 
-import java.util.ArrayList;
-import java.util.Optional;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Replaces consecutive batches of a transaction that was prepared before encryption was enabled with their encrypted
  * forms. Returns false, and changes nothing, if the transaction no longer has {@code batchCount} batches. Batches are
  * only ever removed from a transaction, so an equal count means that {@code firstIndex} is still valid.
  */
-public record EncryptPreparedCommand(String id, int batchCount, int firstIndex, List<RecordBatch> batches) implements PackedCommand<Boolean> {
+public record EncryptPreparedCommand(String id, int batchCount, int firstIndex, List<RecordBatch> batches)
+        implements PackedCommand<Boolean> {
 
     /** Returns a transaction's batches after this command, or empty if the command is outdated. */
     public Optional<List<BatchPart>> applyTo(List<BatchPart> parts) {

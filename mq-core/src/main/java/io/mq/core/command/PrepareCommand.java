@@ -11,7 +11,8 @@ import io.mq.core.message.Unpacker;
  * <p>A participant recognizes a duplicate only while it has the row. So after an unknown outcome, never submit a
  * participant's command again with the same id: the first copy could arrive after the second one was committed.
  */
-public record PrepareCommand(TransactionHeader header, long now, TransactionParts parts) implements PackedCommand<TransactionResult> {
+public record PrepareCommand(TransactionHeader header, long now, TransactionParts parts)
+        implements PackedCommand<TransactionResult> {
 
     @Override
     public CommandType type() {

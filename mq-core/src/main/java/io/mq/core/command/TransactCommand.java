@@ -11,7 +11,8 @@ import io.mq.core.message.Unpacker;
  * check fails, no part is applied, the number is recorded as rolled back, and the result holds the refusal. The command
  * itself is rejected only with a retryable error about encryption, which does not use up the number.
  */
-public record TransactCommand(TransactionHeader header, long now, TransactionParts parts) implements PackedCommand<TransactionResult> {
+public record TransactCommand(TransactionHeader header, long now, TransactionParts parts)
+        implements PackedCommand<TransactionResult> {
 
     @Override
     public CommandType type() {

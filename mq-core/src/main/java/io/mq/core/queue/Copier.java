@@ -162,8 +162,9 @@ final class Copier {
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
         List<MessageSettlement> skips = items.stream()
                 .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
-                        .filter(now ->
-                                now.status() != Status.LEASED && now.status() != Status.PREPARED && now.content().equals(item.content()))
+                        .filter(now -> now.status() != Status.LEASED
+                                && now.status() != Status.PREPARED
+                                && now.content().equals(item.content()))
                         .isPresent())
                 .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.SKIP))
                 .toList();

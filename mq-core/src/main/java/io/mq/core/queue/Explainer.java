@@ -74,7 +74,8 @@ final class Explainer {
 
     /** Explains a message that the queue has not read from the log yet. */
     private Explanation ahead(Backlog backlog, long offset) {
-        return context.intake().preview(topic, backlog, offset)
+        return context.intake()
+                .preview(topic, backlog, offset)
                 .map(item -> item.status() == Status.BLOCKED
                         ? explain(backlog, item)
                         : Explanation.of(DeliveryState.READY, "The message is ready. " + whyNotYet(backlog, item)))
@@ -140,7 +141,10 @@ final class Explainer {
     }
 
     private Explanation unlessFiltered(Place place, String done) {
-        return context.records().find(place).filter(stored -> isFiltered(stored, place)).isPresent()
+        return context.records()
+                        .find(place)
+                        .filter(stored -> isFiltered(stored, place))
+                        .isPresent()
                 ? ended(DeliveryState.FILTERED)
                 : Explanation.of(DeliveryState.DONE, done);
     }
@@ -276,14 +280,18 @@ final class Explainer {
     }
 
     private List<Membership> matching(List<Membership> streams, Backlog backlog, Item item) {
-        if (streams.stream().allMatch(stream -> stream.request.selection().selector().isAll())
+        if (streams.stream()
+                        .allMatch(
+                                stream -> stream.request.selection().selector().isAll())
                 || context.records().isDamaged(item.content())) {
             return streams;
         }
-        return context.records().content(topic, item.content())
+        return context.records()
+                .content(topic, item.content())
                 .map(record -> QueuedRecord.of(topic, backlog, item, record))
                 .map(message -> streams.stream()
-                        .filter(stream -> message.matches(stream.request.selection().selector(), item.attempts() + 1))
+                        .filter(stream ->
+                                message.matches(stream.request.selection().selector(), item.attempts() + 1))
                         .toList())
                 .orElse(streams);
     }

@@ -1,11 +1,11 @@
 package io.mq.core.state;
 
-import io.mq.core.command.TransactionResult;
 import io.mq.core.command.AdvanceLogStartCommand.Advanced;
 import io.mq.core.command.AppendCommand.Appended;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.TransactionResult;
 import io.mq.core.message.Topic;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,12 +1,9 @@
 package io.mq.core.state;
 
-import io.mq.core.backlog.Status;
-import io.mq.core.message.RetryPolicy;
-import java.util.HashMap;
-import java.util.function.Consumer;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.RedriveCommand;
@@ -18,16 +15,19 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -177,7 +177,8 @@ public final class Backlogs implements StatePart, LogUser {
     /** Rolls back the prepared messages that none of the given parts holds. Only an offline recovery may call this. */
     public void rollBackAllExcept(List<AckPart> held, Function<String, RetryPolicy> retriesOf) {
         Map<QueueId, Set<Ack>> byQueue = new HashMap<>();
-        held.forEach(part -> byQueue.computeIfAbsent(part.queue(), first -> new HashSet<>()).addAll(part.messages()));
+        held.forEach(part ->
+                byQueue.computeIfAbsent(part.queue(), first -> new HashSet<>()).addAll(part.messages()));
         byId.forEach((queue, backlog) -> {
             for (Item item : backlog.list(Status.PREPARED, 0, Integer.MAX_VALUE)) {
                 Ack ack = new Ack(item.offset(), item.lease().orElseThrow().id());

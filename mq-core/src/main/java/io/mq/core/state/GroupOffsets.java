@@ -1,14 +1,11 @@
 package io.mq.core.state;
 
 import io.mq.core.command.AdvanceLogStartCommand;
-import io.mq.core.command.DeleteSettledCommand;
-import java.io.IOException;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.DeleteSettledCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.command.SeekCommand.Target;
@@ -18,16 +15,19 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -58,7 +58,12 @@ public final class GroupOffsets implements StatePart {
 
     private final AtomicLong heapBytes = new AtomicLong();
 
-    GroupOffsets(Logs logs, GroupRecords records, Transactions transactions, Supplier<Backlogs> backlogs, Supplier<StateListener> listener) {
+    GroupOffsets(
+            Logs logs,
+            GroupRecords records,
+            Transactions transactions,
+            Supplier<Backlogs> backlogs,
+            Supplier<StateListener> listener) {
         this.backlogs = backlogs;
         this.logs = logs;
         this.records = records;
@@ -131,7 +136,8 @@ public final class GroupOffsets implements StatePart {
                 .filter(Objects::nonNull)
                 .mapToLong(GroupOffset::offset)
                 .reduce(command.logStart(), Math::min);
-        long start = logs.advanceStart(new AdvanceLogStartCommand(partition, settled)).logStart();
+        long start = logs.advanceStart(new AdvanceLogStartCommand(partition, settled))
+                .logStart();
         SegmentLog log = logs.require(partition);
         if (start > log.state().activeBase()) {
             log.startSegment();
@@ -191,7 +197,8 @@ public final class GroupOffsets implements StatePart {
     private List<Sought> seek(SeekCommand command) {
         command.targets().forEach(target -> requireInRange(target.partition(), target.offset()));
         transactions.dropConsumption(
-                command.group(), command.targets().stream().map(Target::partition).collect(Collectors.toSet())::contains);
+                command.group(),
+                command.targets().stream().map(Target::partition).collect(Collectors.toSet())::contains);
         List<Sought> sought = new ArrayList<>();
         for (Target target : command.targets()) {
             Optional<GroupOffset> present = find(command.group(), target.partition());

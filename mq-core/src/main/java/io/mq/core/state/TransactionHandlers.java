@@ -1,7 +1,11 @@
 package io.mq.core.state;
 
+import static io.mq.core.command.TransactionStatus.COMMITTED;
+import static io.mq.core.command.TransactionStatus.NOT_FOUND;
+import static io.mq.core.command.TransactionStatus.PREPARED;
+import static io.mq.core.command.TransactionStatus.ROLLED_BACK;
+
 import io.mq.batch.RecordBatch;
-import io.mq.core.command.TransactionResult;
 import io.mq.core.command.DecideCommand;
 import io.mq.core.command.EncryptPreparedCommand;
 import io.mq.core.command.ForgetTransactionCommand;
@@ -9,22 +13,17 @@ import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionResult;
+import io.mq.core.command.TransactionResult.CommittedBatch;
 import io.mq.core.command.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import static io.mq.core.command.TransactionStatus.COMMITTED;
-import static io.mq.core.command.TransactionStatus.NOT_FOUND;
-import static io.mq.core.command.TransactionStatus.PREPARED;
-import static io.mq.core.command.TransactionStatus.ROLLED_BACK;
-
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionResult.CommittedBatch;
 
 /**
  * Applies the commands of transactions. Nothing can be undone, so each handler runs all its checks first, and then
@@ -97,7 +96,8 @@ final class TransactionHandlers {
     }
 
     private void requireUnusedXid(TransactionHeader header) {
-        if (header.isCoordinator() && state.transactions().findByXid(header.xid()).isPresent()) {
+        if (header.isCoordinator()
+                && state.transactions().findByXid(header.xid()).isPresent()) {
             throw BrokerException.of(
                     Reason.TRANSACTION_EXISTS,
                     "another transaction has the XA id '%s'; finish that one, or use a new id".formatted(header.xid()),
@@ -122,7 +122,10 @@ final class TransactionHandlers {
         if (command.isCommit()) {
             requireStorable(parts.batches());
             // Appending stamps a batch in place, while a checkpoint may be writing the row's bytes.
-            batches = commit(parts.withBatches(parts.batches().stream().map(BatchPart::copy).toList()), command.now());
+            batches = commit(
+                    parts.withBatches(
+                            parts.batches().stream().map(BatchPart::copy).toList()),
+                    command.now());
         } else {
             parts.acks().forEach(acks -> state.backlogs().rollBack(acks, command.now()));
         }
@@ -137,7 +140,8 @@ final class TransactionHandlers {
         for (BatchPart part : parts.batches()) {
             RecordBatch batch = part.batch();
             batch.stampAppendTime(now);
-            long baseOffset = state.logs().appendChecked(state.catalog().require(part.log().topicId()), part.log(), batch);
+            long baseOffset = state.logs()
+                    .appendChecked(state.catalog().require(part.log().topicId()), part.log(), batch);
             if (part.log().isSide()) {
                 state.delayIndexes().add(part.log(), baseOffset, batch.count(), part.dueAt());
             }
@@ -158,11 +162,12 @@ final class TransactionHandlers {
         if (row == null || row.isPrepared()) {
             return false;
         }
-        TransactionRow rest =
-                switch (command.scope()) {
-                    case PARTICIPANTS -> new TransactionRow(row.header().withoutParticipants(), row.status(), row.since(), row.isHeuristic(), row.parts());
-                    case HEURISTIC -> new TransactionRow(row.header(), row.status(), row.since(), false, row.parts());
-                };
+        TransactionRow rest = switch (command.scope()) {
+            case PARTICIPANTS ->
+                new TransactionRow(
+                        row.header().withoutParticipants(), row.status(), row.since(), row.isHeuristic(), row.parts());
+            case HEURISTIC -> new TransactionRow(row.header(), row.status(), row.since(), false, row.parts());
+        };
         state.transactions().update(rest);
         return !rest.equals(row);
     }
@@ -170,9 +175,13 @@ final class TransactionHandlers {
     private boolean encrypt(EncryptPreparedCommand command) {
         Optional<TransactionRow> encrypted = state.transactions()
                 .find(command.id())
-                .flatMap(row -> command.applyTo(row.parts().batches()).map(row.parts()::withBatches).map(row::with));
+                .flatMap(row -> command.applyTo(row.parts().batches())
+                        .map(row.parts()::withBatches)
+                        .map(row::with));
         encrypted.ifPresent(row -> {
-            requireStorable(row.parts().batches().stream().filter(part -> part.batch().isEncrypted()).toList());
+            requireStorable(row.parts().batches().stream()
+                    .filter(part -> part.batch().isEncrypted())
+                    .toList());
             state.transactions().update(row);
         });
         return encrypted.isPresent();

@@ -2,13 +2,13 @@ package io.mq.core.state;
 
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.command.TransactionStatus;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
-import io.mq.core.command.TransactionParts.AckPart;
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionParts.OffsetPart;
 
 /**
  * A transaction that is prepared, or whose decision is kept for its participants or its transaction manager. Immutable:
@@ -54,7 +54,9 @@ public record TransactionRow(
     /** Returns the estimated heap size of a row with this content. */
     public static long heapBytes(TransactionHeader header, TransactionParts parts) {
         long bytes = ROW_BYTES + (long) parts.count() * PART_BYTES;
-        bytes += header.id().length() + header.xid().length() + 2L * header.owner().length();
+        bytes += header.id().length()
+                + header.xid().length()
+                + 2L * header.owner().length();
         for (BatchPart part : parts.batches()) {
             bytes += part.batch().sizeInBytes();
         }

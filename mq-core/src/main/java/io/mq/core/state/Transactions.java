@@ -1,7 +1,7 @@
 package io.mq.core.state;
 
-import java.util.List;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
@@ -10,6 +10,7 @@ import io.mq.core.message.Topic;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import io.mq.core.command.TransactionParts.OffsetPart;
 
 /**
  * The {@linkplain TransactionRow rows} of a shard's unfinished transactions. {@link TransactionHandlers} applies their
@@ -142,7 +142,8 @@ public final class Transactions implements StatePart {
 
     /** Drops a group's prepared acks and offsets in the matching partitions. */
     void dropConsumption(String group, Predicate<PartitionId> isAffected) {
-        dropParts(parts -> parts.withoutConsumption((name, partition) -> name.equals(group) && isAffected.test(partition)));
+        dropParts(parts ->
+                parts.withoutConsumption((name, partition) -> name.equals(group) && isAffected.test(partition)));
     }
 
     @Override

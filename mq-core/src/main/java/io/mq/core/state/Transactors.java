@@ -56,7 +56,9 @@ public final class Transactors implements StatePart {
 
     private TransactionStatus abort(AbortCommand command) {
         return statusOf(command.transactor(), command.sequence()).orElseGet(() -> {
-            put(command.transactor(), new TransactorState(command.sequence(), TransactionStatus.ROLLED_BACK, command.now()));
+            put(
+                    command.transactor(),
+                    new TransactorState(command.sequence(), TransactionStatus.ROLLED_BACK, command.now()));
             return TransactionStatus.ROLLED_BACK;
         });
     }

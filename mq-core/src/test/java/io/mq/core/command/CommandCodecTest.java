@@ -1,7 +1,5 @@
 package io.mq.core.command;
 
-import io.mq.core.state.TransactionCommandMix;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,10 +21,12 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.QueueCommandMix;
+import io.mq.core.state.TransactionCommandMix;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +53,9 @@ class CommandCodecTest {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(false));
 
-    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
-private static final TopicConfig WITH_LIFETIME =
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(
+            new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+    private static final TopicConfig WITH_LIFETIME =
             FULL_CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ofDays(1)), Optional.of(false)));
 
     private static final User ALICE = new User("Alice Ö.", Optional.of("hash"), Set.of("admin", "other"), "");
@@ -93,7 +94,10 @@ private static final TopicConfig WITH_LIFETIME =
                 new UseMasterKeyCommand(1L << 60),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS),
                 new AlterTopicCommand(7, 12, FULL_CONFIG),
-                new AlterTopicCommand(7, 0, WITH_LIFETIME), new AlterTopicCommand(7, 0, DELETING.withLocalRetention(TopicConfig.FOREVER)), new CreateTopicCommand("t", 1, DELETING, 4096, TIME), new PutTopicCommand(new Topic(9, "t", 5, DELETING, 4096, TIME, 2)),
+                new AlterTopicCommand(7, 0, WITH_LIFETIME),
+                new AlterTopicCommand(7, 0, DELETING.withLocalRetention(TopicConfig.FOREVER)),
+                new CreateTopicCommand("t", 1, DELETING, 4096, TIME),
+                new PutTopicCommand(new Topic(9, "t", 5, DELETING, 4096, TIME, 2)),
                 new AlterTopicCommand(7, 0, TopicConfig.DEFAULTS.withLocalRetention(TopicConfig.FOREVER)),
                 new CreateTopicCommand("t", 1, FULL_CONFIG.withLocalRetention(Duration.ZERO), 4096, TIME),
                 new PutTopicCommand(
@@ -276,9 +280,10 @@ private static final TopicConfig WITH_LIFETIME =
     private static List<Command<?>> queueCommands(Random random) {
         QueueId queue = new QueueId("g", PARTITION);
         List<Command<?>> all = new ArrayList<>(QueueCommandMix.of(random, queue, TIME.toEpochMilli()));
-        all.addAll(TransactionCommandMix.of(random, queue, TIME.toEpochMilli(), 5, RecordBatch.of(List.of(Records.any(random)))));
+        all.addAll(TransactionCommandMix.of(
+                random, queue, TIME.toEpochMilli(), 5, RecordBatch.of(List.of(Records.any(random)))));
         all.addAll(ConnectionCommandMix.of(random, PARTITION));
-return all;
+        return all;
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.mq.core.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.broker.transaction.RequestId;
@@ -21,9 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import io.mq.batch.Record;
 
 /** Tests what a running broker does with the messages of a prepared transaction. */
 class PreparedMessagesTest extends QueueFixture {
@@ -34,15 +34,26 @@ class PreparedMessagesTest extends QueueFixture {
         TransactionRequest request = new TransactionRequest(
                 Optional.of(new RequestId(1, 1)),
                 Stream.of(payloads)
-                        .map(payload -> new TransactionRequest.Publish(TOPIC, OptionalInt.of(0), List.of(), Optional.of(RecordBatch.of(List.of(Records.record(payload)))), Due.NOW))
+                        .map(payload -> new TransactionRequest.Publish(
+                                TOPIC,
+                                OptionalInt.of(0),
+                                List.of(),
+                                Optional.of(RecordBatch.of(List.of(Records.record(payload)))),
+                                Due.NOW))
                         .toList(),
-                acked.stream().map(message -> new TransactionRequest.Acks(TOPIC, GROUP, List.of(message.token()))).toList(),
+                acked.stream()
+                        .map(message -> new TransactionRequest.Acks(TOPIC, GROUP, List.of(message.token())))
+                        .toList(),
                 List.of());
         fixture.broker().transactions().prepare("", XID, request).join();
     }
 
     private void decide(boolean isCommit) {
-        fixture.broker().transactions().prepared().decide(XID, isCommit, false, owner -> {}).join();
+        fixture.broker()
+                .transactions()
+                .prepared()
+                .decide(XID, isCommit, false, owner -> {})
+                .join();
     }
 
     private StateImage checkpoint() {
@@ -68,9 +79,12 @@ class PreparedMessagesTest extends QueueFixture {
     void batchesThatWerePreparedBeforeEncryptionAreCommittedEncrypted(boolean staysInDoubt) throws IOException {
         String large = "secret".repeat(25_000);
         prepare(List.of(), "secret", large, large);
-        fixture.set("mq.encryption.master-key", "00".repeat(32)).set("mq.checkpoint.interval", "100ms").restart();
+        fixture.set("mq.encryption.master-key", "00".repeat(32))
+                .set("mq.checkpoint.interval", "100ms")
+                .restart();
         if (staysInDoubt) {
-            await().until(() -> checkpoint().rows(Transactions.ROWS).values().stream().anyMatch(row -> row.parts().plainBytes() == 0));
+            await().until(() -> checkpoint().rows(Transactions.ROWS).values().stream()
+                    .anyMatch(row -> row.parts().plainBytes() == 0));
         }
 
         decide(true);
@@ -79,7 +93,9 @@ class PreparedMessagesTest extends QueueFixture {
         try (Stream<Path> files = Files.walk(fixture.root().resolve("shards/0/topics"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .isNotEmpty()
-                    .allSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("secret"));
+                    .allSatisfy(file -> assertThat(file)
+                            .content(StandardCharsets.ISO_8859_1)
+                            .doesNotContain("secret"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.command.ConnectionCommandMix;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Record;
@@ -21,6 +20,7 @@ import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.ConnectionCommandMix;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.DeleteGroupCommand;
@@ -123,15 +123,19 @@ final class CommandMix {
         QueueId queue = new QueueId("g0", new PartitionId(1, 0));
         transactionSequence += random.nextInt(4) - 1;
         List<Command<?>> each = TransactionCommandMix.of(
-                random, queue, anyTime().toEpochMilli(), transactionSequence, append(queue.partition(), anyBatch()).batch());
+                random,
+                queue,
+                anyTime().toEpochMilli(),
+                transactionSequence,
+                append(queue.partition(), anyBatch()).batch());
         return each.get(random.nextInt(each.size()));
     }
 
     private Command<?> next() {
-if (random.nextInt(10) == 0) {
-List<Command<?>> each = ConnectionCommandMix.of(random, anyPartition());
-return each.get(random.nextInt(each.size()));
-}
+        if (random.nextInt(10) == 0) {
+            List<Command<?>> each = ConnectionCommandMix.of(random, anyPartition());
+            return each.get(random.nextInt(each.size()));
+        }
         if (random.nextInt(5) == 0) {
             return anyTransactionCommand();
         }
@@ -279,7 +283,8 @@ return each.get(random.nextInt(each.size()));
     private Lifetime anyLifetime() {
         return switch (random.nextInt(3)) {
             case 0 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(Duration.ZERO), Optional.of(true));
-            case 1 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER), Optional.empty());
+            case 1 ->
+                new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER), Optional.empty());
             default -> new Lifetime(Optional.of(Duration.ofSeconds(2)), Optional.of(true));
         };
     }

@@ -141,7 +141,8 @@ class StateImageCodecTest {
         bytes[3] = 99;
         assertThatIOException()
                 .isThrownBy(() -> decoded(bytes))
-                .withMessageMatching("the state has version 99, but this node reads versions up to \\d+; upgrade this node");
+                .withMessageMatching(
+                        "the state has version 99, but this node reads versions up to \\d+; upgrade this node");
     }
 
     /** The encoder must prefer old format versions, because the node that receives the snapshot may run an older mq. */

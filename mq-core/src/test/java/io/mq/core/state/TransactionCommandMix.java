@@ -8,10 +8,15 @@ import io.mq.core.command.DecideCommand;
 import io.mq.core.command.EncryptPreparedCommand;
 import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.ForgetTransactionCommand.Scope;
 import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
@@ -21,10 +26,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Stream;
-import io.mq.core.command.TransactionParts.Ack;
-import io.mq.core.command.TransactionParts.AckPart;
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionParts.OffsetPart;
 
 /** Generates transaction commands. The random ones ack the leases that {@link QueueCommandMix} grants. */
 public final class TransactionCommandMix {
@@ -33,7 +34,8 @@ public final class TransactionCommandMix {
 
     /** Returns the header of a single-shard XA transaction of transactor 1, with the id "t" plus the sequence. */
     public static TransactionHeader header(long sequence, Integer... participants) {
-        return new TransactionHeader("t" + sequence, 1, sequence, "x" + sequence, "", Optional.empty(), List.of(participants));
+        return new TransactionHeader(
+                "t" + sequence, 1, sequence, "x" + sequence, "", Optional.empty(), List.of(participants));
     }
 
     /** Returns parts that append one message to each log. */
@@ -53,15 +55,18 @@ public final class TransactionCommandMix {
         PartitionId partition = queue.partition();
         OptionalLong generation = random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(2);
         TransactionParts parts = new TransactionParts(
-                List.of(new BatchPart(random.nextInt(4) == 0 ? partition.side(SideLogKind.HOUR) : partition, now, batch)),
-                sometimes(random, new AckPart(queue, RetryPolicy.DEFAULTS, List.of(new Ack(random.nextInt(4), Long.MIN_VALUE)))),
+                List.of(new BatchPart(
+                        random.nextInt(4) == 0 ? partition.side(SideLogKind.HOUR) : partition, now, batch)),
+                sometimes(
+                        random,
+                        new AckPart(queue, RetryPolicy.DEFAULTS, List.of(new Ack(random.nextInt(4), Long.MIN_VALUE)))),
                 sometimes(random, new OffsetPart("g1", partition, random.nextInt(9), "日本", generation)));
         return List.of(
                 new TransactCommand(header, now, parts),
                 new PrepareCommand(header, now, parts),
                 new DecideCommand(id, random.nextBoolean(), random.nextInt(6) == 0, now),
                 new AbortCommand(transactor, sequence, now),
-                new ForgetTransactionCommand(id, ForgetTransactionCommand.Scope.values()[random.nextInt(2)]),
+                new ForgetTransactionCommand(id, random.nextBoolean() ? Scope.PARTICIPANTS : Scope.HEURISTIC),
                 new ExpireTransactorsCommand(List.of(transactor), now),
                 new EncryptPreparedCommand(id, 1, 0, List.of(batch)));
     }

@@ -1,6 +1,17 @@
 package io.mq.core.state;
 
+import static io.mq.core.command.TransactionStatus.COMMITTED;
+import static io.mq.core.command.TransactionStatus.NOT_FOUND;
+import static io.mq.core.command.TransactionStatus.PREPARED;
+import static io.mq.core.command.TransactionStatus.ROLLED_BACK;
+import static io.mq.core.command.TransactionStatus.SUPERSEDED;
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Status;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.AbortCommand;
@@ -15,9 +26,12 @@ import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.ForgetTransactionCommand.Scope;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.SeekCommand;
@@ -27,6 +41,9 @@ import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.command.TransactionResult;
 import io.mq.core.command.TransactionStatus;
 import io.mq.core.command.UseMasterKeyCommand;
@@ -52,23 +69,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.mq.core.state.TransactionCommandMix.header;
-import static io.mq.core.state.TransactionCommandMix.publishing;
-import static io.mq.core.command.TransactionStatus.COMMITTED;
-import static io.mq.core.command.TransactionStatus.PREPARED;
-import static io.mq.core.command.TransactionStatus.ROLLED_BACK;
-import static io.mq.core.command.TransactionStatus.SUPERSEDED;
-import static io.mq.core.command.TransactionStatus.NOT_FOUND;
-import io.mq.core.command.TransactionParts.Ack;
-import io.mq.core.command.TransactionParts.AckPart;
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionParts.OffsetPart;
-import io.mq.core.command.ForgetTransactionCommand.Scope;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.backlog.Status;
 
 /** Each test starts with offsets 0 to 2 of one key leased to a worker, and offset 3 of that key blocked. */
 class TransactionsTest {
@@ -86,7 +86,8 @@ class TransactionsTest {
     @BeforeEach
     void leaseThree() throws IOException {
         fixture = StateFixture.create();
-        Stream.of("in", "out").forEach(name -> apply(new CreateTopicCommand(name, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH)));
+        Stream.of("in", "out")
+                .forEach(name -> apply(new CreateTopicCommand(name, 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH)));
         apply(new AppendCommand(IN, ShardDataFixture.batch(List.of("a", "b", "c", "d"), Instant.EPOCH)));
         apply(new CommitOffsetCommand(QUEUE.group(), IN, 0, "", Instant.EPOCH));
         apply(new AssignPartitionCommand("readers", IN, 0));
@@ -98,16 +99,27 @@ class TransactionsTest {
     }
 
     private List<Granted> lease(long id, long now) {
-        Admission all = new Admission(0, 4, LongStream.range(0, 4).mapToObj(offset -> new Arrival(offset, 5, 1, 0, 0)).toList());
+        Admission all = new Admission(
+                0,
+                4,
+                LongStream.range(0, 4)
+                        .mapToObj(offset -> new Arrival(offset, 5, 1, 0, 0))
+                        .toList());
         LeaseDemand demand = new LeaseDemand(new Lease(id, id, "w", 1000), 3, 1000, 0, true, true);
-        return apply(new LeaseCommand(QUEUE, now, RETRIES, all, List.of(demand))).get(0);
+        return apply(new LeaseCommand(QUEUE, now, RETRIES, all, List.of(demand)))
+                .get(0);
     }
 
     /** Returns parts of all kinds: an append, a scheduled batch, the given acks, and offset 2 of a log group. */
     private static TransactionParts acking(long... offsets) {
         return new TransactionParts(
                 publishing("result", OUT, OUT.side(SideLogKind.HOUR)).batches(),
-                List.of(new AckPart(QUEUE, RETRIES, LongStream.of(offsets).mapToObj(offset -> new Ack(offset, LEASE)).toList())),
+                List.of(new AckPart(
+                        QUEUE,
+                        RETRIES,
+                        LongStream.of(offsets)
+                                .mapToObj(offset -> new Ack(offset, LEASE))
+                                .toList())),
                 List.of(new OffsetPart("readers", IN, 2, "", OptionalLong.of(1))));
     }
 
@@ -116,7 +128,8 @@ class TransactionsTest {
     }
 
     private void prepare(long... offsets) {
-        assertThat(apply(new PrepareCommand(header(1), 0, acking(offsets))).status()).isEqualTo(PREPARED);
+        assertThat(apply(new PrepareCommand(header(1), 0, acking(offsets))).status())
+                .isEqualTo(PREPARED);
     }
 
     private TransactionStatus decide(boolean isCommit) {
@@ -147,8 +160,14 @@ class TransactionsTest {
     /** Asserts that all parts of {@code acking(0, 1)} have been applied once, or that none has. */
     private void assertApplied(boolean isApplied) {
         assertThat(published()).hasSize(isApplied ? 1 : 0);
-        assertThat(fixture.state().delayIndexes().all().mapToLong(DelayIndex::waiting).sum()).isEqualTo(isApplied ? 1 : 0);
-        assertThat(List.of(offsetOf("readers"), offsetOf("workers"), backlog().total(DeliveryState.DONE))).containsOnly(isApplied ? 2L : 0L);
+        assertThat(fixture.state()
+                        .delayIndexes()
+                        .all()
+                        .mapToLong(DelayIndex::waiting)
+                        .sum())
+                .isEqualTo(isApplied ? 1 : 0);
+        assertThat(List.of(offsetOf("readers"), offsetOf("workers"), backlog().total(DeliveryState.DONE)))
+                .containsOnly(isApplied ? 2L : 0L);
     }
 
     @Test
@@ -163,12 +182,16 @@ class TransactionsTest {
 
     @Test
     void oneFailedCheckAppliesNothingAndUsesUpTheNumber() {
-        TransactionParts toMissingTopic = acking(0, 1).withBatches(publishing("m", OUT, new PartitionId(9, 0)).batches());
-        assertThat(transact(1, acking(0, 3)).refusal().map(BrokerException::reason)).contains(Reason.LEASE_LOST);
+        TransactionParts toMissingTopic = acking(0, 1)
+                .withBatches(publishing("m", OUT, new PartitionId(9, 0)).batches());
+        assertThat(transact(1, acking(0, 3)).refusal().map(BrokerException::reason))
+                .contains(Reason.LEASE_LOST);
         assertThat(transact(1, acking(0, 1)).status()).isEqualTo(ROLLED_BACK);
-        assertThat(transact(2, toMissingTopic).refusal().map(BrokerException::reason)).contains(Reason.TOPIC_NOT_FOUND);
+        assertThat(transact(2, toMissingTopic).refusal().map(BrokerException::reason))
+                .contains(Reason.TOPIC_NOT_FOUND);
         apply(new AssignPartitionCommand("readers", IN, 0));
-        assertThat(transact(3, acking(0, 1)).refusal().map(BrokerException::reason)).contains(Reason.COMMIT_FENCED);
+        assertThat(transact(3, acking(0, 1)).refusal().map(BrokerException::reason))
+                .contains(Reason.COMMIT_FENCED);
 
         assertApplied(false);
         assertThat(backlog().count(Status.LEASED)).isEqualTo(3);
@@ -179,7 +202,8 @@ class TransactionsTest {
         assertThat(abort(2)).isEqualTo(ROLLED_BACK);
         restart();
 
-        assertThat(apply(new PrepareCommand(header(2), 0, acking(0, 1))).status()).isEqualTo(ROLLED_BACK);
+        assertThat(apply(new PrepareCommand(header(2), 0, acking(0, 1))).status())
+                .isEqualTo(ROLLED_BACK);
         assertThat(transact(1, acking(0, 1)).status()).isEqualTo(SUPERSEDED);
         assertApplied(false);
     }
@@ -192,12 +216,26 @@ class TransactionsTest {
         assertThat(abort(1)).isEqualTo(PREPARED);
         assertApplied(false);
 
-        assertThat(decide(isCommit)).isEqualTo(isCommit ? COMMITTED : ROLLED_BACK).isEqualTo(abort(1));
+        assertThat(decide(isCommit))
+                .isEqualTo(isCommit ? COMMITTED : ROLLED_BACK)
+                .isEqualTo(abort(1));
         restart();
 
         assertThat(decide(true)).isEqualTo(NOT_FOUND);
-        assertThat(apply(new PrepareCommand(header(1), 0, acking())).isDuplicate()).isTrue();
+        assertThat(apply(new PrepareCommand(header(1), 0, acking())).isDuplicate())
+                .isTrue();
         assertApplied(isCommit);
+    }
+
+    @Test
+    void decisionRemovesTheRowThatAnEarlierCheckpointSaved() throws IOException {
+        prepare(0, 1);
+        fixture.checkpoint(store);
+        decide(true);
+        restart();
+
+        assertThat(decide(true)).isEqualTo(NOT_FOUND);
+        assertApplied(true);
     }
 
     @Test
@@ -205,7 +243,9 @@ class TransactionsTest {
         prepare(0, 1);
 
         assertThat(backlog().heldBy(LEASE)).isEqualTo(1);
-        List<MessageSettlement> all = Stream.of(SettlementAction.values()).map(action -> new MessageSettlement(0, LEASE, action)).toList();
+        List<MessageSettlement> all = Stream.of(SettlementAction.values())
+                .map(action -> new MessageSettlement(0, LEASE, action))
+                .toList();
         assertThat(apply(new SettleCommand(QUEUE, 0, RETRIES, all))).containsOnly(Optional.empty());
         assertThat(transact(2, acking(0)).status()).isEqualTo(ROLLED_BACK);
         assertThat(lease(8, LATER)).isEmpty();
@@ -263,7 +303,8 @@ class TransactionsTest {
     @Test
     void commitDoesNotUndoASeek() {
         prepare(0, 1);
-        Stream.of("readers", "workers").forEach(group -> apply(new SeekCommand(group, Instant.EPOCH, List.of(new SeekCommand.Target(IN, 0)))));
+        Stream.of("readers", "workers")
+                .forEach(group -> apply(new SeekCommand(group, Instant.EPOCH, List.of(new SeekCommand.Target(IN, 0)))));
         lease(LEASE, 0);
 
         decide(true);
@@ -319,14 +360,17 @@ class TransactionsTest {
     @Test
     void decisionIsKeptUntilParticipantsAndTransactionManagerKnowIt() throws IOException {
         apply(new PrepareCommand(header(1, 3), 0, acking(0, 1)));
-        assertThat(apply(new ForgetTransactionCommand("t1", Scope.PARTICIPANTS))).isFalse();
+        assertThat(apply(new ForgetTransactionCommand("t1", Scope.PARTICIPANTS)))
+                .isFalse();
         apply(new DecideCommand("t1", false, true, 0));
         restart();
 
-        assertThat(apply(new DecideCommand("t1", true, false, 0))).isEqualTo(TransactionResult.duplicate(ROLLED_BACK, true));
+        assertThat(apply(new DecideCommand("t1", true, false, 0)))
+                .isEqualTo(TransactionResult.duplicate(ROLLED_BACK, true));
         assertThat(apply(new ForgetTransactionCommand("t1", Scope.HEURISTIC))).isTrue();
         assertThat(fixture.state().transactions().findByXid("x1")).isPresent();
-        assertThat(apply(new ForgetTransactionCommand("t1", Scope.PARTICIPANTS))).isTrue();
+        assertThat(apply(new ForgetTransactionCommand("t1", Scope.PARTICIPANTS)))
+                .isTrue();
         assertThat(fixture.state().transactions().heapBytes()).isZero();
     }
 
@@ -335,8 +379,11 @@ class TransactionsTest {
         prepare();
         TransactionHeader other = new TransactionHeader("other", 1, 2, "x1", "", Optional.empty(), List.of());
 
-        assertThat(apply(new PrepareCommand(other, 0, acking())).refusal().map(BrokerException::reason)).contains(Reason.TRANSACTION_EXISTS);
-        assertThat(apply(new PrepareCommand(other.forParticipants(1), 0, acking())).status()).isEqualTo(PREPARED);
+        assertThat(apply(new PrepareCommand(other, 0, acking())).refusal().map(BrokerException::reason))
+                .contains(Reason.TRANSACTION_EXISTS);
+        assertThat(apply(new PrepareCommand(other.forParticipants(1), 0, acking()))
+                        .status())
+                .isEqualTo(PREPARED);
     }
 
     @Test
@@ -356,6 +403,7 @@ class TransactionsTest {
         decide(true);
 
         assertThat(row.parts()).isEqualTo(acking(0, 1));
-        assertThat(fixture.state().takeDelta(fixture.position()).orElseThrow().tables()).doesNotContainKey(Transactions.ROWS);
+        assertThat(fixture.state().takeDelta(fixture.position()).orElseThrow().tables())
+                .doesNotContainKey(Transactions.ROWS);
     }
 }

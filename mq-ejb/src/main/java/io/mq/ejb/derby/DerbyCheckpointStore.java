@@ -179,12 +179,12 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public void save(StateDelta delta) throws IOException {
         write(connection -> {
-                for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(delta))) {
-                    table.save(connection, delta);
-                }
-                savePosition(connection, delta.applied(), delta.nextTopicId());
-                return null;
-            });
+            for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(delta))) {
+                table.save(connection, delta);
+            }
+            savePosition(connection, delta.applied(), delta.nextTopicId());
+            return null;
+        });
     }
 
     private void write(DerbyDatabase.Transaction<Void> changes) throws IOException {
@@ -223,12 +223,12 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public void replace(StateImage image) throws IOException {
         write(connection -> {
-                for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(image))) {
-                    table.replace(connection, image);
-                }
-                savePosition(connection, image.applied(), image.nextTopicId());
-                return null;
-            });
+            for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(image))) {
+                table.replace(connection, image);
+            }
+            savePosition(connection, image.applied(), image.nextTopicId());
+            return null;
+        });
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.mq.ejb.derby;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.TopicKeys;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 
 /**
  * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions put
@@ -35,7 +35,8 @@ final class PlaintextEraser {
         boolean hasResidue = hasRow(connection, "plaintext_residue");
         if (!hasRow(connection, "transaction_row WHERE plain_bytes > 0")) {
             return hasResidue
-                    && TopicKeys.masterKeyId(new NumberTable().load(connection, StateImage.EMPTY)).isPresent();
+                    && TopicKeys.masterKeyId(new NumberTable().load(connection, StateImage.EMPTY))
+                            .isPresent();
         }
         if (!hasResidue) {
             execute(connection, "INSERT INTO plaintext_residue VALUES (NULL)");

@@ -10,7 +10,12 @@ import java.util.Map;
 final class TransactionTable extends CheckpointTable<String, TransactionRow> {
 
     TransactionTable() {
-        super(Transactions.ROWS, Schema.TRANSACTIONS, "transaction_row", List.of("content", "plain_bytes"), List.of("id"));
+        super(
+                Transactions.ROWS,
+                Schema.TRANSACTIONS,
+                "transaction_row",
+                List.of("content", "plain_bytes"),
+                List.of("id"));
     }
 
     @Override

@@ -11,7 +11,12 @@ import java.util.Map;
 final class TransactorTable extends CheckpointTable<Long, TransactorState> {
 
     TransactorTable() {
-        super(Transactors.LAST, Schema.TRANSACTIONS, "transactor", List.of("sequence_no", "status", "last_used"), List.of("id"));
+        super(
+                Transactors.LAST,
+                Schema.TRANSACTIONS,
+                "transactor",
+                List.of("sequence_no", "status", "last_used"),
+                List.of("id"));
     }
 
     @Override

@@ -1,20 +1,5 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.broker.connection.ClaimRequest;
-import io.mq.core.command.DeleteSettledCommand;
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.command.ReleaseClaimCommand;
-import io.mq.core.message.Claim;
-import io.mq.core.command.AbortCommand;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.EncryptPreparedCommand;
-import io.mq.core.command.ExpireTransactorsCommand;
-import io.mq.core.command.ForgetTransactionCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.command.TransactionParts;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -27,7 +12,9 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TopicCreator;
 import io.mq.core.access.User;
+import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.command.AbortCommand;
 import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.AdoptProducerCommand;
@@ -44,25 +31,34 @@ import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.CutCommand;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
+import io.mq.core.command.DeleteSettledCommand;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.EncryptPreparedCommand;
 import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.ForgetTransactionCommand;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.OpenConnectionCommand;
 import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PaddingCommand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.PutTopicCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.ReleaseClaimCommand;
 import io.mq.core.command.ResumeRetentionCommand;
 import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SeekCommand;
@@ -70,15 +66,19 @@ import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.command.StoreDueTimesCommand;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
 import io.mq.core.command.TransactionParts.Ack;
 import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.command.TransactionParts.OffsetPart;
+import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.encryption.ConfiguredKey;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterKey;
+import io.mq.core.message.Claim;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Lifetime;
@@ -147,8 +147,9 @@ final class LargestCommands {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(true));
 
-    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
-private static final TopicConfig WITH_LIFETIME =
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(
+            new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+    private static final TopicConfig WITH_LIFETIME =
             CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ZERO), Optional.of(true)));
 
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
@@ -191,7 +192,7 @@ private static final TopicConfig WITH_LIFETIME =
         largest.addSchedule();
         largest.addLargestMessages();
         largest.addAccess();
-largest.addClaims();
+        largest.addClaims();
         largest.addEncryption();
         return largest.commands;
     }
@@ -251,20 +252,28 @@ largest.addClaims();
                 new CreateTopicCommand(name(), 1, CONFIG.withLocalRetention(Duration.ZERO), SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(2, 0, CONFIG.withLocalRetention(TopicConfig.FOREVER.minusMillis(1))),
                 new PutTopicCommand(spreadTopic(14, CONFIG.withLocalRetention(Duration.ZERO))),
-                new CreateTopicCommand(name(), 1, DELETING, SEGMENT_BYTES_MAX, NOW), new AlterTopicCommand(2, 0, DELETING), new PutTopicCommand(spreadTopic(15, DELETING)), new DeleteSettledCommand(PARTITION, Long.MAX_VALUE), new PutTopicCommand(spreadTopic(11, CONFIG)),
+                new CreateTopicCommand(name(), 1, DELETING, SEGMENT_BYTES_MAX, NOW),
+                new AlterTopicCommand(2, 0, DELETING),
+                new PutTopicCommand(spreadTopic(15, DELETING)),
+                new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
+                new PutTopicCommand(spreadTopic(11, CONFIG)),
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
                 new AppendCommand(PARTITION, batch(MESSAGES)));
     }
 
     private void addClaims() {
-Claim durable = new Claim(-1, Long.MIN_VALUE, Claim.Kind.DURABLE_SUBSCRIPTION, name(), Claim.State.HELD, 0);
-add(new OpenConnectionCommand(Long.MIN_VALUE, subject(), false),
-new PutClaimCommand(ClaimRequest.of(Long.MIN_VALUE, Long.MAX_VALUE, Claim.Kind.CLIENT_ID, text(Names.CHARS_MAX), "", "", 0).claim()),
-new PutClaimCommand(durable), new ReleaseClaimCommand(durable));
-}
+        Claim durable = new Claim(-1, Long.MIN_VALUE, Claim.Kind.DURABLE_SUBSCRIPTION, name(), Claim.State.HELD, 0);
+        add(
+                new OpenConnectionCommand(Long.MIN_VALUE, subject(), false),
+                new PutClaimCommand(ClaimRequest.of(
+                                Long.MIN_VALUE, Long.MAX_VALUE, Claim.Kind.CLIENT_ID, text(Names.CHARS_MAX), "", "", 0)
+                        .claim()),
+                new PutClaimCommand(durable),
+                new ReleaseClaimCommand(durable));
+    }
 
-private void addProducer() {
+    private void addProducer() {
         add(
                 new OpenProducerCommand(Long.MIN_VALUE, 1, NOW),
                 new OpenProducerCommand(Long.MIN_VALUE, 1, NOW, OptionalInt.of(1)),
@@ -339,13 +348,17 @@ private void addProducer() {
     }
 
     private TransactionHeader header(String id, long transactor) {
-        return new TransactionHeader(id, transactor, Long.MAX_VALUE, pick("0af:", 300), subject(), Optional.empty(), List.of(1, 2));
+        return new TransactionHeader(
+                id, transactor, Long.MAX_VALUE, pick("0af:", 300), subject(), Optional.empty(), List.of(1, 2));
     }
 
     private void addTransactions(AckPart acks) {
-        TransactionParts largest = TransactionParts.NONE.withBatches(List.of(new BatchPart(PARTITION, ShardDataFixture.batch(LARGEST_PAYLOAD))));
-        OffsetPart offset = new OffsetPart(name(), PARTITION, 1, text(METADATA_CHARS_MAX), OptionalLong.of(Long.MAX_VALUE));
-        TransactionParts mixed = new TransactionParts(List.of(new BatchPart(PARTITION, batch(1))), List.of(acks), List.of(offset));
+        TransactionParts largest = TransactionParts.NONE.withBatches(
+                List.of(new BatchPart(PARTITION, ShardDataFixture.batch(LARGEST_PAYLOAD))));
+        OffsetPart offset =
+                new OffsetPart(name(), PARTITION, 1, text(METADATA_CHARS_MAX), OptionalLong.of(Long.MAX_VALUE));
+        TransactionParts mixed =
+                new TransactionParts(List.of(new BatchPart(PARTITION, batch(1))), List.of(acks), List.of(offset));
         add(
                 new PrepareCommand(header("i".repeat(TransactionHeader.ID_CHARS_MAX), Long.MIN_VALUE), MILLIS, largest),
                 new PrepareCommand(header("mixed", 1), MILLIS, mixed),
@@ -408,7 +421,8 @@ private void addProducer() {
         add(
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
-                new EncryptPreparedCommand("mixed", 1, 0, List.of(EncryptedBatch.encrypt(batch(1), 1, 0, key.id(), none))),
+                new EncryptPreparedCommand(
+                        "mixed", 1, 0, List.of(EncryptedBatch.encrypt(batch(1), 1, 0, key.id(), none))),
                 // Enabling encryption has completed the partition's first segment.
                 new AddTieredSegmentCommand(new TieredSegment(
                         PARTITION,

@@ -1,5 +1,9 @@
 package io.mq.ejb.derby;
 
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.TransactionParts;
@@ -23,9 +27,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.core.state.TransactionCommandMix.header;
-import static io.mq.core.state.TransactionCommandMix.publishing;
 
 @Tag("slow")
 class PlaintextEraserTest {
@@ -40,13 +41,16 @@ class PlaintextEraserTest {
     }
 
     private static <K, V> StateDelta change(StateTable<K, V> table, Set<K> removed, Map<K, V> put) {
-        return new StateDelta.Builder().add(table, new TableDelta<>(removed, put)).at(LogPosition.of(1));
+        return new StateDelta.Builder()
+                .add(table, new TableDelta<>(removed, put))
+                .at(LogPosition.of(1));
     }
 
     private List<Path> filesWithSecret() throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path file : DerbyDatabase.tree(directory, Comparator.naturalOrder())) {
-            if (Files.isRegularFile(file) && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
+            if (Files.isRegularFile(file)
+                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET)) {
                 found.add(file);
             }
         }
@@ -58,7 +62,14 @@ class PlaintextEraserTest {
         PartitionId log = new PartitionId(1, 0);
         TransactionRow kept = prepared(2, TransactionParts.NONE);
         try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
-            store.save(change(Transactions.ROWS, Set.of(), Map.of("t1", prepared(1, publishing(SECRET, log)), "t2", prepared(2, publishing(SECRET.repeat(9000), log)))));
+            store.save(change(
+                    Transactions.ROWS,
+                    Set.of(),
+                    Map.of(
+                            "t1",
+                            prepared(1, publishing(SECRET, log)),
+                            "t2",
+                            prepared(2, publishing(SECRET.repeat(9000), log)))));
             store.save(change(Transactions.ROWS, Set.of("t1"), Map.of()));
         }
         try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {

@@ -27,10 +27,11 @@ public final class BacklogMessages {
 
     public static Listing.Request request(ListQueuedMessagesRequest request) {
         return new Listing.Request(
-                QueueMessages.constant("state", request.getState(), DeliveryState.values()),
-                request.getSearch(),
-                request.getPageSize(),
-                request.getPageToken()).withSelector(request.getSelector());
+                        QueueMessages.constant("state", request.getState(), DeliveryState.values()),
+                        request.getSearch(),
+                        request.getPageSize(),
+                        request.getPageToken())
+                .withSelector(request.getSelector());
     }
 
     public static RedriveRequest request(io.mq.proto.RedriveRequest request) {

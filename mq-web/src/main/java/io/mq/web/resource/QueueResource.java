@@ -69,7 +69,12 @@ import java.util.stream.Stream;
 public class QueueResource {
 
     private static final DeliveryState[] LISTED = {
-        DeliveryState.LEASED, DeliveryState.DELAYED, DeliveryState.BLOCKED, DeliveryState.PARKED, DeliveryState.DEAD, DeliveryState.PREPARED
+        DeliveryState.LEASED,
+        DeliveryState.DELAYED,
+        DeliveryState.BLOCKED,
+        DeliveryState.PARKED,
+        DeliveryState.DEAD,
+        DeliveryState.PREPARED
     };
 
     @Inject

@@ -1,20 +1,20 @@
 package io.mq.core.broker.encryption;
 
-import io.mq.core.command.EncryptPreparedCommand;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.AddTopicKeyCommand;
+import io.mq.core.command.EncryptPreparedCommand;
 import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicKey;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Encrypts batches before they are journaled, if their shard has encryption enabled. Creates topic keys on demand.
@@ -66,7 +66,8 @@ public final class BatchEncryptor {
                 .map(row -> row.parts().batches())
                 .orElse(List.of());
         // Batches are encrypted in list order, so the plaintext ones are always at the end.
-        int first = (int) parts.stream().takeWhile(part -> part.batch().isEncrypted()).count();
+        int first = (int)
+                parts.stream().takeWhile(part -> part.batch().isEncrypted()).count();
         if (first == parts.size()) {
             return CompletableFuture.completedFuture(null);
         }

@@ -1,8 +1,5 @@
 package io.mq.core.broker.encryption;
 
-import io.mq.core.state.TransactionRow;
-import java.util.OptionalLong;
-import java.util.stream.Stream;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -17,17 +14,20 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.TransactionRow;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Enables encryption and rotates master keys in the shards that this node leads. A shard starts to use a master key
@@ -136,7 +136,8 @@ public final class EncryptionMaintenance {
     private static Stream<TransactionRow> plainTransactions(Shard shard) {
         return shard.state().keys().masterKeyId().isEmpty()
                 ? Stream.empty()
-                : shard.state().transactions().all().stream().filter(row -> row.parts().plainBytes() > 0);
+                : shard.state().transactions().all().stream()
+                        .filter(row -> row.parts().plainBytes() > 0);
     }
 
     private OptionalLong plainBytes() {

@@ -1,6 +1,5 @@
 package io.mq.core.broker.group;
 
-import io.mq.core.state.ShardState;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AssignPartitionCommand;
@@ -10,8 +9,8 @@ import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.state.ShardState;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,8 +1,5 @@
 package io.mq.core.broker.maintenance;
 
-import io.mq.core.command.Command;
-import io.mq.core.command.ExpireTransactorsCommand;
-import java.util.function.Function;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.group.GroupRegistry;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -13,7 +10,9 @@ import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicPropagator;
+import io.mq.core.command.Command;
 import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;
 import io.mq.core.config.RetentionSettings;
@@ -30,6 +29,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -216,7 +216,10 @@ public final class BrokerMaintenance {
 
     private static void expireProducers(Shard shard, Instant idleSince) {
         long millis = idleSince.toEpochMilli();
-        expire(shard, shard.state().producers().idleSince(idleSince), ids -> new ExpireProducersCommand(ids, idleSince));
+        expire(
+                shard,
+                shard.state().producers().idleSince(idleSince),
+                ids -> new ExpireProducersCommand(ids, idleSince));
         expire(shard, shard.state().transactors().idleSince(millis), ids -> new ExpireTransactorsCommand(ids, millis));
     }
 

@@ -1,20 +1,21 @@
 package io.mq.core.broker.offline;
 
-import io.mq.core.state.StateImage;
-import io.mq.core.state.Transactions;
-import java.util.List;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.config.ClusterSettings;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.Transactions;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 
 /** Tells the operator what was restored, and how to start the node. */
 final class RestoreReport {
 
     private RestoreReport() {}
 
-    static void print(OfflineContext context, Manifest manifest, List<StateImage> images, String serverOptions) throws IOException {
+    static void print(OfflineContext context, Manifest manifest, List<StateImage> images, String serverOptions)
+            throws IOException {
         PrintStream out = context.out();
         SnapshotSummary summary = manifest.summary();
         out.printf(
@@ -33,8 +34,9 @@ final class RestoreReport {
         if (images.stream()
                 .flatMap(image -> image.rows(Transactions.ROWS).values().stream())
                 .anyMatch(row -> row.isPrepared() && !row.header().xid().isEmpty())) {
-            out.printf("XA transactions were prepared at the time. A transaction manager rolls back those that it has since%n"
-                    + "finished, so check them with 'mq transaction list' before it connects.%n");
+            out.printf(
+                    "XA transactions were prepared at the time. A transaction manager rolls back those that it has since%n"
+                            + "finished, so check them with 'mq transaction list' before it connects.%n");
         }
         if (SignInGuard.blocks(context.disk(), context.root(), context.configuration())) {
             out.printf(

@@ -1,18 +1,18 @@
 package io.mq.core.broker.publish;
 
-import io.mq.core.broker.shard.Shard;
-import io.mq.core.command.TransactionResult;
-import io.mq.core.command.Command;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.TransactCommand;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AppendCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.ScheduleCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionResult;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;

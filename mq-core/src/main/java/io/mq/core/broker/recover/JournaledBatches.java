@@ -12,6 +12,7 @@ import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.StoreDueTimesCommand;
 import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.state.StateImage;
@@ -24,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import io.mq.core.command.TransactionParts.BatchPart;
 
 /**
  * Finds the batches that a journal's commands append. An instance must see the commands once and in order, because a

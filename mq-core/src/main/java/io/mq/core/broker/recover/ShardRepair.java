@@ -14,7 +14,6 @@ import io.mq.core.command.PlacedAppendCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.RaiseLevelCommand;
-import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
@@ -52,7 +51,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -204,7 +202,8 @@ final class ShardRepair {
                 logs.get(found.log()).insert(found.batch(), match.offset());
             }
             if (found.dueAt().isPresent() && !isApplied && match.offset() >= 0) {
-                Range offsets = new Range(match.offset(), match.offset() + found.batch().count());
+                Range offsets =
+                        new Range(match.offset(), match.offset() + found.batch().count());
                 scheduled.add(new Scheduled(found.log(), offsets, found.dueAt().getAsLong()));
             }
         });

@@ -9,6 +9,7 @@ import io.mq.core.command.ForgetTransactionCommand;
 import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.state.Logs;
@@ -20,7 +21,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import io.mq.core.command.TransactionParts.BatchPart;
 
 /** Makes a shard's transactions consistent with its repaired logs and queues, so that each can still be decided. */
 final class TransactionRepair {
@@ -41,14 +41,20 @@ final class TransactionRepair {
                 rows -> rows.replaceAll((id, row) -> {
                     TransactionParts parts = row.parts().withoutPartitions(log -> !logs.containsKey(log));
                     TransactionParts kept = new TransactionParts(
-                            parts.batches().stream().filter(part -> hasKey.test(part.batch())).toList(),
+                            parts.batches().stream()
+                                    .filter(part -> hasKey.test(part.batch()))
+                                    .toList(),
                             parts.acks(),
                             parts.offsets().stream()
-                                    .filter(part -> part.offset() <= logs.get(part.partition()).end())
+                                    .filter(part -> part.offset()
+                                            <= logs.get(part.partition()).end())
                                     .toList());
                     if (kept.count() < row.parts().count()) {
                         report.lost("Parts of the prepared transaction '%s', whose topic, key or offsets are lost."
-                                .formatted(row.header().xid().isEmpty() ? id : row.header().xid()));
+                                .formatted(
+                                        row.header().xid().isEmpty()
+                                                ? id
+                                                : row.header().xid()));
                     }
                     return row.with(kept);
                 }));
@@ -66,7 +72,8 @@ final class TransactionRepair {
                     .withoutPartitions(log -> state.logs().find(log).isEmpty())
                     .batches();
             ShardDraft.apply(
-                    state, new PrepareCommand(prepare.header(), prepare.now(), TransactionParts.NONE.withBatches(batches)));
+                    state,
+                    new PrepareCommand(prepare.header(), prepare.now(), TransactionParts.NONE.withBatches(batches)));
         } else if (command instanceof DecideCommand decide) {
             state.transactions().dropBatches(decide.id());
             ShardDraft.apply(state, decide);
@@ -80,17 +87,28 @@ final class TransactionRepair {
     /** Frees the messages that a lost transaction holds, and reports what the operator has to check. */
     void finish(ShardState state) {
         Collection<TransactionRow> rows = state.transactions().all();
-        state.backlogs().rollBackAllExcept(rows.stream().flatMap(row -> row.parts().acks().stream()).toList(), group -> state.groups().settings(group).orElse(GroupSettings.DEFAULTS).retries());
+        state.backlogs()
+                .rollBackAllExcept(
+                        rows.stream()
+                                .flatMap(row -> row.parts().acks().stream())
+                                .toList(),
+                        group -> state.groups()
+                                .settings(group)
+                                .orElse(GroupSettings.DEFAULTS)
+                                .retries());
         if (!shard.isComplete() && state.transactors().size() > 0) {
             report.lost(
                     "Shard %d: the atomicity of recent transactions. Their messages may be kept without their acks and offsets, even if the broker had refused the transaction."
                             .formatted(shard.number()));
         }
-        if (rows.stream().anyMatch(row -> !row.header().isCoordinator() || !row.header().participants().isEmpty())) {
+        if (rows.stream()
+                .anyMatch(row -> !row.header().isCoordinator()
+                        || !row.header().participants().isEmpty())) {
             report.found(
                     "Transactions across shards were in progress. If this node had not received all their commands, they take effect in only some shards.");
         }
-        if (rows.stream().anyMatch(row -> row.isPrepared() && !row.header().xid().isEmpty())) {
+        if (rows.stream()
+                .anyMatch(row -> row.isPrepared() && !row.header().xid().isEmpty())) {
             report.todo(
                     "Check the prepared transactions with 'mq transaction list' before their transaction managers connect. Their decisions may be lost.");
         }

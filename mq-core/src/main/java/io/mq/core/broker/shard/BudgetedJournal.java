@@ -1,9 +1,9 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.journal.Journal;
 import io.mq.core.memory.MemoryAccount;
@@ -17,7 +17,12 @@ import java.util.function.Function;
  * budget until the command completes. If the command adds metadata, such as a topic, that metadata is charged too.
  * So is the row that a prepare adds.
  */
-public record BudgetedJournal(Journal journal, ShardState state, MemoryAccount memory, MetadataMemory metadata, TransactionMemory transactions)
+public record BudgetedJournal(
+        Journal journal,
+        ShardState state,
+        MemoryAccount memory,
+        MetadataMemory metadata,
+        TransactionMemory transactions)
         implements Journal {
 
     /** The estimated heap overhead of a pending command: its futures, its queue entry and the caller's state. */

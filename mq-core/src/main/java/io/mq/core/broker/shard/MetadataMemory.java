@@ -1,15 +1,7 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.message.Claim;
-import io.mq.core.state.ConnectionRecords;
-import io.mq.core.command.AbortCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.command.TransactionParts;
 import io.mq.core.access.AccessEntry;
+import io.mq.core.command.AbortCommand;
 import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.AppendCommand;
@@ -17,15 +9,23 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.OpenConnectionCommand;
 import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.PutAccessEntryCommand;
+import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.SeekCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.state.ConnectionRecords;
 import io.mq.core.state.GroupOffsets;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
@@ -91,7 +91,11 @@ public final class MetadataMemory {
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
                     + shard.access().policy().heapBytes()
-                    + shard.connections().all().map(Claim::name).mapToLong(ConnectionRecords::heapBytes).sum()
+                    + shard.connections()
+                            .all()
+                            .map(Claim::name)
+                            .mapToLong(ConnectionRecords::heapBytes)
+                            .sum()
                     + (long) shard.transactors().size() * TRANSACTOR_BYTES
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
@@ -137,7 +141,10 @@ public final class MetadataMemory {
             return acquire(ConnectionRecords.heapBytes(open.user()), softLimit(), "close unused connections");
         }
         if (command instanceof PutClaimCommand put && put.claim().isHeld()) {
-            return acquire(ConnectionRecords.heapBytes(put.claim().name()), softLimit(), "close unused subscriptions and temporary destinations");
+            return acquire(
+                    ConnectionRecords.heapBytes(put.claim().name()),
+                    softLimit(),
+                    "close unused subscriptions and temporary destinations");
         }
         if (command instanceof AddTieredSegmentCommand) {
             return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
@@ -201,7 +208,8 @@ public final class MetadataMemory {
     }
 
     private static boolean addsTransactor(ShardState shard, TransactionHeader header) {
-        return header.isSequenced() && shard.transactors().find(header.transactor()).isEmpty();
+        return header.isSequenced()
+                && shard.transactors().find(header.transactor()).isEmpty();
     }
 
     private static long offsetGrowth(ShardState shard, TransactionParts parts) {

@@ -1,14 +1,12 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.state.TransactionRow;
-import io.mq.core.state.Transactions;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.StartupException;
@@ -16,6 +14,8 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.memory.MemoryLimits;
 import io.mq.core.state.Backlogs;
 import io.mq.core.state.ShardState;
+import io.mq.core.state.TransactionRow;
+import io.mq.core.state.Transactions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -198,9 +198,7 @@ public final class RecoveryMemory {
         }
 
         private void measure() {
-            long bytes = guarded.stream()
-                    .mapToLong(shard -> bytesOf(shard))
-                    .sum();
+            long bytes = guarded.stream().mapToLong(shard -> bytesOf(shard)).sum();
             if (bytes > allowedBytes) {
                 // Recommend a heap for twice the current state, because an unknown number of Raft entries remain to be
                 // applied.

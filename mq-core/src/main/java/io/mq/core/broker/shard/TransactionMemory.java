@@ -38,7 +38,9 @@ public final class TransactionMemory {
 
     /** Updates the account, after decisions and after prepares through other nodes. Must be called regularly. */
     public synchronized void measure() {
-        long bytes = shards.stream().mapToLong(shard -> shard.transactions().heapBytes()).sum();
+        long bytes = shards.stream()
+                .mapToLong(shard -> shard.transactions().heapBytes())
+                .sum();
         account.charge(bytes - storedBytes);
         storedBytes = bytes;
     }
@@ -86,6 +88,8 @@ public final class TransactionMemory {
 
     private static boolean isRetry(ShardState shard, TransactionHeader header) {
         return header.isSequenced()
-                && shard.transactors().statusOf(header.transactor(), header.sequence()).isPresent();
+                && shard.transactors()
+                        .statusOf(header.transactor(), header.sequence())
+                        .isPresent();
     }
 }

@@ -1,20 +1,5 @@
 package io.mq.core.broker.backup;
 
-import io.mq.core.checkpoint.PinnedCheckpoint;
-import io.mq.core.command.Command;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.ForgetTransactionCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.state.Logs;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.Transactions;
-import io.mq.core.storage.LogState;
-import java.time.Instant;
 import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,17 +10,32 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.checkpoint.PinnedCheckpoint;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.CutCommand;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.ForgetTransactionCommand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.Logs;
+import io.mq.core.state.StateImage;
+import io.mq.core.state.Transactions;
+import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -138,7 +138,8 @@ class ConsistentCutTest {
     @Test
     void cutHasACrossShardTransactionInBothShardsOrInNeither() throws IOException {
         PartitionId log = new PartitionId(1, 0);
-        shards.forEach(shard -> submit(shard.number(), new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH)));
+        shards.forEach(shard ->
+                submit(shard.number(), new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 20, Instant.EPOCH)));
         CompletableFuture<Void> committing = CompletableFuture.runAsync(() -> {
             for (int i = 1; i <= 100; i++) {
                 TransactionHeader header = header(i, 1);
@@ -157,8 +158,15 @@ class ConsistentCutTest {
             long toCommit = participant.rows(Transactions.ROWS).keySet().stream()
                     .filter(coordinator.rows(Transactions.ROWS)::containsKey)
                     .count();
-            assertThat(participant.rows(Logs.LOGS).getOrDefault(log, LogState.NEW).end() + toCommit)
-                    .isEqualTo(coordinator.rows(Logs.LOGS).getOrDefault(log, LogState.NEW).end());
+            assertThat(participant
+                                    .rows(Logs.LOGS)
+                                    .getOrDefault(log, LogState.NEW)
+                                    .end()
+                            + toCommit)
+                    .isEqualTo(coordinator
+                            .rows(Logs.LOGS)
+                            .getOrDefault(log, LogState.NEW)
+                            .end());
         }
         committing.join();
     }

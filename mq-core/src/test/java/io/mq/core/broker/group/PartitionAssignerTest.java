@@ -1,5 +1,8 @@
 package io.mq.core.broker.group;
 
+import static io.mq.core.state.TransactionCommandMix.header;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.shard.Barriers;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardDataFixture;
@@ -12,6 +15,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
@@ -27,13 +31,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mq.core.state.TransactionCommandMix.header;
-import static io.mq.core.state.TransactionCommandMix.publishing;
-import io.mq.core.command.TransactionParts.Ack;
-import io.mq.core.command.TransactionParts.AckPart;
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionParts.OffsetPart;
 
 class PartitionAssignerTest {
 
@@ -43,9 +40,13 @@ class PartitionAssignerTest {
         try (ShardDataFixture fixture = ShardDataFixture.ofShard(0)) {
             Journal journal = fixture.data().journal();
             journal.submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
-            Topic topic = journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH)).join().topic();
+            Topic topic = journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH))
+                    .join()
+                    .topic();
             OffsetPart offset = new OffsetPart("g", topic.partition(0), 0, "", OptionalLong.empty());
-            journal.submit(new PrepareCommand(header(1), 0, new TransactionParts(List.of(), List.of(), List.of(offset)))).join();
+            journal.submit(new PrepareCommand(
+                            header(1), 0, new TransactionParts(List.of(), List.of(), List.of(offset))))
+                    .join();
             AtomicInteger attempts = new AtomicInteger();
             Journal decidingAtRetry = submitting(command -> {
                 if (attempts.incrementAndGet() == 2) {
@@ -56,7 +57,8 @@ class PartitionAssignerTest {
                         : journal.submit(command);
             });
             Shards shards = new Shards(
-                    List.of(new Shard(0, fixture.data(), decidingAtRetry, Leadership.ALONE, new Barriers(journal))), false);
+                    List.of(new Shard(0, fixture.data(), decidingAtRetry, Leadership.ALONE, new Barriers(journal))),
+                    false);
             ConsumerAdmission admission = new ConsumerAdmission(shards, System::nanoTime);
             // A node that always leads has no subscriptions to end.
             admission.watchLeadership(null);
@@ -70,6 +72,8 @@ class PartitionAssignerTest {
     /** Returns a journal that supports only {@code submit}. */
     private static Journal submitting(Function<Command<?>, CompletableFuture<?>> submit) {
         return (Journal) Proxy.newProxyInstance(
-                Journal.class.getClassLoader(), new Class<?>[] {Journal.class}, (proxy, method, arguments) -> submit.apply((Command<?>) arguments[0]));
+                Journal.class.getClassLoader(),
+                new Class<?>[] {Journal.class},
+                (proxy, method, arguments) -> submit.apply((Command<?>) arguments[0]));
     }
 }

@@ -1,10 +1,5 @@
 package io.mq.core.broker.recover;
 
-import io.mq.core.broker.transaction.RequestId;
-import io.mq.core.broker.transaction.TransactionOperations;
-import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.state.Transactions;
-import java.util.function.Supplier;
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +14,9 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.offline.OfflineContext;
 import io.mq.core.broker.offline.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionOperations;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.config.Configuration;
@@ -41,6 +39,7 @@ import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.StoreState;
+import io.mq.core.state.Transactions;
 import io.mq.core.storage.LogInspection;
 import io.mq.core.storage.ShardDirectory;
 import java.io.ByteArrayOutputStream;
@@ -61,6 +60,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -577,18 +577,26 @@ class OfflineRecoveryTest {
     private static TransactionRequest transaction(long sequence, String payload, TransactionRequest.Acks... acks) {
         TransactionRequest.Publish publish = new TransactionRequest.Publish(
                 "orders", OptionalInt.of(0), List.of(record(payload)), Optional.empty(), Due.NOW);
-        return new TransactionRequest(Optional.of(new RequestId(1, sequence)), List.of(publish), List.of(acks), List.of());
+        return new TransactionRequest(
+                Optional.of(new RequestId(1, sequence)), List.of(publish), List.of(acks), List.of());
     }
 
     private void decide(String xid, boolean isCommit) {
-        node.broker().transactions().prepared().decide(xid, isCommit, false, owner -> {}).join();
+        node.broker()
+                .transactions()
+                .prepared()
+                .decide(xid, isCommit, false, owner -> {})
+                .join();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "EVERYTHING"})
     void transactionsAfterAGapInTheJournalTakeEffectOnce(Survival survival) throws IOException {
         start();
-        node.broker().transactions().prepare("", "early", transaction(1, "m0-text")).join();
+        node.broker()
+                .transactions()
+                .prepare("", "early", transaction(1, "m0-text"))
+                .join();
         restart();
         node.broker().groups().commit("the-gap", "orders", 0, 0, "").join();
         node.passTime(Duration.ofSeconds(1));
@@ -621,7 +629,8 @@ class OfflineRecoveryTest {
                 .join();
         start();
         publish("held");
-        TransactionRequest.Acks ack = new TransactionRequest.Acks("orders", "workers", List.of(receive.get().get(0).token()));
+        TransactionRequest.Acks ack = new TransactionRequest.Acks(
+                "orders", "workers", List.of(receive.get().get(0).token()));
         node.broker().transactions().prepare("", "x", transaction(1, "m", ack)).join();
         restart();
         crash(Survival.NOTHING);

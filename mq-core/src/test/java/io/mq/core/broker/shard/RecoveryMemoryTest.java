@@ -1,7 +1,5 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.message.PartitionId;
 import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +16,7 @@ import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
@@ -28,6 +27,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.journal.JournalListener;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
@@ -176,7 +176,8 @@ class RecoveryMemoryTest {
             }
         }
 
-        assertThat(catchThrowableOfType(StartupException.class, () -> open(SMALL_HEAP)).failure())
+        assertThat(catchThrowableOfType(StartupException.class, () -> open(SMALL_HEAP))
+                        .failure())
                 .isEqualTo(StartupFailure.HEAP_TOO_SMALL);
     }
 }

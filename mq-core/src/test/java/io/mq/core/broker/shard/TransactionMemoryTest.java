@@ -1,5 +1,10 @@
 package io.mq.core.broker.shard;
 
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.command.AbortCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CreateTopicCommand;
@@ -22,10 +27,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.mq.core.state.TransactionCommandMix.header;
-import static io.mq.core.state.TransactionCommandMix.publishing;
 
 class TransactionMemoryTest {
 
@@ -37,12 +38,17 @@ class TransactionMemoryTest {
     private final MemoryAccount metadata = new MemoryAccount(Share.METADATA, 1 << 20);
     private final TransactionMemory memory = new TransactionMemory(List.of(state), account);
     private final Journal journal = new BudgetedJournal(
-            fixture.data().journal(), state, new MemoryAccount(Share.JOURNAL, 1 << 20), new MetadataMemory(List.of(state), metadata), memory);
+            fixture.data().journal(),
+            state,
+            new MemoryAccount(Share.JOURNAL, 1 << 20),
+            new MetadataMemory(List.of(state), metadata),
+            memory);
 
     @BeforeEach
     void createTopic() {
         journal.submit(new RaiseLevelCommand(FeatureLevels.NEWEST)).join();
-        journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH)).join();
+        journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH))
+                .join();
     }
 
     @AfterEach

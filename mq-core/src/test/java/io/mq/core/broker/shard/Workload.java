@@ -1,13 +1,5 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.RaiseLevelCommand;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.state.TransactionRow;
-import java.util.stream.Collectors;
 import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,11 +12,17 @@ import io.mq.core.command.AppendCommand.Appended;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Target;
+import io.mq.core.command.TransactCommand;
+import io.mq.core.command.TransactionHeader;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
@@ -35,6 +33,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.state.GroupOffset;
 import io.mq.core.state.ProducerState;
 import io.mq.core.state.StateImage;
+import io.mq.core.state.TransactionRow;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Runs a seeded random mix of all shard operations, and keeps a model of the expected state. After a crash, the shard's
@@ -102,7 +102,8 @@ final class Workload {
         private final TreeMap<String, List<PartitionId>> prepared = new TreeMap<>();
 
         void commit(String id, List<PartitionId> partitions) {
-            partitions.forEach(partition -> payloads.computeIfAbsent(partition, p -> new ArrayList<>()).add(id));
+            partitions.forEach(partition ->
+                    payloads.computeIfAbsent(partition, p -> new ArrayList<>()).add(id));
         }
 
         Model copy() {
@@ -120,7 +121,10 @@ final class Workload {
         boolean matches(ShardDataFixture found) {
             return topics.keySet().equals(names(found))
                     && topics.values().stream().allMatch(topic -> matches(found, topic))
-                    && prepared.keySet().equals(found.data().state().transactions().all().stream().map(TransactionRow::id).collect(Collectors.toSet()))
+                    && prepared.keySet()
+                            .equals(found.data().state().transactions().all().stream()
+                                    .map(TransactionRow::id)
+                                    .collect(Collectors.toSet()))
                     && committed.equals(committedIn(found))
                     && epoch
                             == found.data()
