@@ -137,7 +137,7 @@ final class QueueModel {
     boolean settle(MessageSettlement settlement, long now) {
         int offset = (int) settlement.offset();
         Message message = messages.get(offset);
-        if (!applies(settlement, message)) {
+        if (message.state == DeliveryState.PREPARED || !applies(settlement, message)) {
             return false;
         }
         if (message.state == DeliveryState.LEASED
@@ -179,6 +179,24 @@ final class QueueModel {
             case ACK -> message.leaseId == settlement.leaseId();
             default -> message.leaseId == settlement.leaseId() && message.state == DeliveryState.LEASED;
         };
+    }
+
+    boolean isAckable(int offset, long leaseId) {
+        return messages.get(offset).leaseId == leaseId;
+    }
+
+    void prepare(int offset) {
+        messages.get(offset).state = DeliveryState.PREPARED;
+        messages.get(offset).leaseId = 0;
+    }
+
+    void decide(int offset, boolean isCommit) {
+        if (isCommit) {
+            messages.get(offset).state = DeliveryState.DONE;
+        } else {
+            takeBackAfter(offset);
+            fail(messages.get(offset), DeliveryState.READY);
+        }
     }
 
     void redrive() {

@@ -16,6 +16,7 @@ import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.CopyMessagesCommand.Purpose;
 import io.mq.core.command.CopyMessagesCommand.Source;
 import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
@@ -23,11 +24,15 @@ import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.RedriveCommand.Step;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.TransactionParts;
+import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
@@ -53,9 +58,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks random settlements, expiries, power failures and leader changes against a {@link QueueModel}. A second replica
- * with its own clock follows the log and sometimes becomes the leader. Commands from a former leader arrive late or
- * twice.
+ * Checks random settlements, transactions, expiries, power failures and leader changes against a {@link QueueModel}. A
+ * second replica with its own clock follows the log and sometimes becomes the leader. Commands from a former leader
+ * arrive late or twice.
  */
 @Tag("slow")
 class QueueModelTest {
@@ -114,6 +119,7 @@ class QueueModelTest {
         private final List<Arrival> published = new ArrayList<>();
         private final List<MessageSettlement> tokens = new ArrayList<>();
         private final List<CopyMessagesCommand> deadLetterCommands = new ArrayList<>();
+        private final List<PrepareCommand> prepared = new ArrayList<>();
         private Replica leader = new Replica();
         private Replica follower = new Replica();
         private long now = 1_000_000;
@@ -173,6 +179,10 @@ class QueueModelTest {
                 publish();
             } else if (dice < 37) {
                 lease(1 + random.nextInt(6), random.nextInt(2));
+            } else if (dice < 45) {
+                prepareSome();
+            } else if (dice < 49 && !prepared.isEmpty()) {
+                decide(any(prepared));
             } else if (dice < 80) {
                 settleAny();
             } else if (dice < 83) {
@@ -260,6 +270,34 @@ class QueueModelTest {
                     .isEqualTo(applies ? Optional.of(model.state(number)) : Optional.empty());
         }
 
+        private void prepareSome() {
+            List<Ack> acks = tokens.stream()
+                    .skip(Math.max(0, tokens.size() - 4))
+                    .filter(token -> random.nextBoolean())
+                    .map(token -> new Ack(token.offset(), token.leaseId()))
+                    .toList();
+            PrepareCommand prepare = new PrepareCommand(
+                    TransactionCommandMix.header(log.size()),
+                    now,
+                    new TransactionParts(List.of(), List.of(new AckPart(QUEUE, retries, acks)), List.of()));
+            boolean isValid = acks.stream().allMatch(ack -> model.isAckable((int) ack.offset() - FIRST, ack.leaseId()));
+
+            assertThat(commit(prepare).refusal().isEmpty())
+                    .as("prepare of %s", acks)
+                    .isEqualTo(isValid);
+            if (isValid) {
+                acks.forEach(ack -> model.prepare((int) ack.offset() - FIRST));
+                prepared.add(prepare);
+            }
+        }
+
+        private void decide(PrepareCommand prepare) {
+            boolean isCommit = random.nextBoolean();
+            commit(new DecideCommand(prepare.header().id(), isCommit, false, now));
+            prepare.parts().acks().get(0).messages().forEach(ack -> model.decide((int) ack.offset() - FIRST, isCommit));
+            prepared.remove(prepare);
+        }
+
         private void deadLetter() {
             List<Source> dead = backlog().list(Status.DEAD_LETTER_PENDING, 0, 3).stream()
                     .map(item -> new Source(item.offset(), item.content(), 10))
@@ -333,6 +371,7 @@ class QueueModelTest {
         }
 
         private void finishAll() {
+            List.copyOf(prepared).forEach(this::decide);
             now += 1000;
             lease(0, 1);
             redrive();
