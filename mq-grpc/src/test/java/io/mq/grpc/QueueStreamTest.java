@@ -1,9 +1,6 @@
 package io.mq.grpc;
 
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.mq.proto.Drain;
+import io.mq.proto.PublishRequest;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +16,7 @@ import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Credit;
 import io.mq.proto.DeleteTopicRequest;
+import io.mq.proto.Drain;
 import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.Message;
@@ -31,6 +29,7 @@ import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.Settlements;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueStreamTest {
     @RegisterExtension
@@ -55,8 +56,12 @@ class QueueStreamTest {
 
         /** Grants credit, drains, and returns the messages that arrive before the confirmation. */
         List<Message> pull(int messages) throws InterruptedException {
-            send(ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setMessages(messages).setBytes(1 << 24)).build());
-            send(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
+            send(ConsumeRequest.newBuilder()
+                    .setCredit(Credit.newBuilder().setMessages(messages).setBytes(1 << 24))
+                    .build());
+            send(ConsumeRequest.newBuilder()
+                    .setDrain(Drain.getDefaultInstance())
+                    .build());
             List<Message> pulled = new ArrayList<>();
             for (ConsumeResponse response = next(); !response.hasDrained(); response = next()) {
                 pulled.addAll(response.getLeased().getMessagesList());
@@ -340,7 +345,20 @@ class QueueStreamTest {
 
     @Test
     void selectorIsRefusedIfInvalidOrInLogMode() throws Exception {
-        assertThat(open(init(0).setSelector("jms:a IN (1)"), true).awaitFailure()).hasMessageContaining("selector is invalid at character 7");
-        assertThat(open(init(0).setAckMode(AckMode.LOG).setSelector("a"), true).awaitFailure()).hasMessageContaining("only to queue groups");
+        assertThat(open(init(0).setSelector("jms:a IN (1)"), true).awaitFailure())
+                .hasMessageContaining("selector is invalid at character 7");
+        assertThat(open(init(0).setAckMode(AckMode.LOG).setSelector("a"), true).awaitFailure())
+                .hasMessageContaining("only to queue groups");
+    }
+
+    @Test
+    void drainCoversAllPartitions() throws Exception {
+        server.createTopic("wide", 4);
+        Work work = ready(init(0).setTopics(0, "wide").setSelector("n >= 4").setPriorityOrder(true));
+        for (int n = 0; n < 12; n++) {
+            server.queue().publish(PublishRequest.newBuilder().setTopic("wide").setPartition(n % 4).putHeaders("n", "" + n).build());
+        }
+
+        assertThat(work.pull(100)).hasSize(8);
     }
 }

@@ -1,13 +1,13 @@
 package io.mq.core.backlog;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Selects the messages to lease to one member. It takes the messages that the demand names, or else the oldest
@@ -58,7 +58,8 @@ final class LeaseSelection {
         return slot.status == Status.BLOCKED
                 && predecessor != null
                 && predecessor.nextOfKey == slot
-                && (added.contains(predecessor) || isHeldBy(predecessor, demand.lease().memberId()));
+                && (added.contains(predecessor)
+                        || isHeldBy(predecessor, demand.lease().memberId()));
     }
 
     static boolean isHeldBy(Slot slot, long memberId) {

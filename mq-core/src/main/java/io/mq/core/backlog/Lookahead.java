@@ -1,14 +1,14 @@
 package io.mq.core.backlog;
 
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.message.Place;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import io.mq.core.message.Place;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * A view of a backlog as it will be after an {@link Admission}. With it, the dispatcher can admit messages and choose
@@ -66,7 +66,11 @@ public final class Lookahead {
                 .filter(slot -> !slot.status.isParkedOrDead() && byTraits.test(slot.traits))
                 .limit(max)
                 .map(slot -> new Entry(
-                        slot.offset, slot.content(backlog.id().partition()), slot.appendedAt, slot.attempts + 1, slot.traits))
+                        slot.offset,
+                        slot.content(backlog.id().partition()),
+                        slot.appendedAt,
+                        slot.attempts + 1,
+                        slot.traits))
                 .toList());
     }
 
@@ -83,7 +87,10 @@ public final class Lookahead {
     /** Frees the parts of the set whose messages have all left the queue. */
     public void prune(RankedOffsets offsets) {
         synchronized (backlog) {
-            offsets.dropUnusedPages(from -> slots.from(from).findFirst().map(slot -> Math.min(slot.offset, next)).orElse(next));
+            offsets.dropUnusedPages(from -> slots.from(from)
+                    .findFirst()
+                    .map(slot -> Math.min(slot.offset, next))
+                    .orElse(next));
         }
     }
 

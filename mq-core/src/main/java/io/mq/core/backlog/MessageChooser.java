@@ -1,5 +1,7 @@
 package io.mq.core.backlog;
 
+import io.mq.core.command.LeaseCommand.Choice;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,8 +11,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import io.mq.core.command.LeaseCommand.Choice;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
 import java.util.function.LongPredicate;
 
 /**
@@ -66,7 +66,11 @@ public final class MessageChooser {
      * @param continuesHeldKeys whether the member takes the successors of messages that it already holds
      */
     public Result choose(
-            LeaseDemand demand, RetryPolicy retries, RankedOffsets matches, LongPredicate mayStartKey, boolean continuesHeldKeys) {
+            LeaseDemand demand,
+            RetryPolicy retries,
+            RankedOffsets matches,
+            LongPredicate mayStartKey,
+            boolean continuesHeldKeys) {
         LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
         List<Choice> choices = new ArrayList<>();
         Set<Long> keys = new HashSet<>();
@@ -84,7 +88,8 @@ public final class MessageChooser {
                 return new Result(choices, keys, choices.isEmpty() && demand.isNewBatch() ? isolation : Stop.FULL);
             }
             taken.add(slot);
-            choices.add(new Choice(slot.offset, position == ready ? Choice.NO_PREDECESSOR : successors.remove(position)));
+            choices.add(
+                    new Choice(slot.offset, position == ready ? Choice.NO_PREDECESSOR : successors.remove(position)));
             if (position == ready) {
                 ready = nextReady(matches, ready + 1, mayStartKey);
             }
@@ -132,7 +137,8 @@ public final class MessageChooser {
 
     /** Returns the next message with the same key if it is blocked, and otherwise null. */
     private Slot successorOf(Slot slot) {
-        Slot successor = slot.nextOfKey == null && slot.offset < next ? firstArrivalByKey.get(slot.key) : slot.nextOfKey;
+        Slot successor =
+                slot.nextOfKey == null && slot.offset < next ? firstArrivalByKey.get(slot.key) : slot.nextOfKey;
         return successor != null && successor.status == Status.BLOCKED ? successor : null;
     }
 
@@ -140,7 +146,9 @@ public final class MessageChooser {
         if (lastHeldByMember == null) {
             lastHeldByMember = new HashMap<>();
             if (slots.count(Status.BLOCKED) > 0 || !firstArrivalByKey.isEmpty()) {
-                slots.from(Status.LEASED, 0).filter(slot -> successorOf(slot) != null).forEach(this::addLastHeld);
+                slots.from(Status.LEASED, 0)
+                        .filter(slot -> successorOf(slot) != null)
+                        .forEach(this::addLastHeld);
             }
         }
         return lastHeldByMember.getOrDefault(memberId, List.of());
@@ -150,7 +158,9 @@ public final class MessageChooser {
         long memberId = slot.hold.lease().memberId();
         // A key does not continue while a redriven or prepared message is at its head.
         if (LeaseSelection.isHeldBy(order.firstOf(slot.key).orElseThrow(), memberId)) {
-            lastHeldByMember.computeIfAbsent(memberId, first -> new ArrayList<>()).add(slot);
+            lastHeldByMember
+                    .computeIfAbsent(memberId, first -> new ArrayList<>())
+                    .add(slot);
         }
     }
 }

@@ -25,7 +25,8 @@ public final class RankedOffsets {
     /** @param rank a small number; 0 comes first */
     public void add(int rank, long offset) {
         rankMax = Math.max(rankMax, rank);
-        pages.computeIfAbsent(pageOf(position(rank, offset)), first -> new BitSet(PAGE_OFFSETS)).set(bitOf(offset));
+        pages.computeIfAbsent(pageOf(position(rank, offset)), first -> new BitSet(PAGE_OFFSETS))
+                .set(bitOf(offset));
     }
 
     public void clear() {

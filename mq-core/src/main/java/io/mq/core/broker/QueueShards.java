@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.journal.JournalErrors;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.group.ConsumerAdmission;
@@ -14,6 +13,7 @@ import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.Command;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
+import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueHost;

@@ -1,11 +1,11 @@
 package io.mq.core.command;
 
-import java.util.ArrayList;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -64,8 +64,15 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      *     messages
      */
     public record LeaseDemand(
-            Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns, List<Choice> choices) {
-        public LeaseDemand(Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {
+            Lease lease,
+            int messagesMax,
+            int bytesMax,
+            int held,
+            boolean isNewBatch,
+            boolean takesKeyRuns,
+            List<Choice> choices) {
+        public LeaseDemand(
+                Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {
             this(lease, messagesMax, bytesMax, held, isNewBatch, takesKeyRuns, List.of());
         }
 
@@ -126,7 +133,8 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
                     .add(demand.takesKeyRuns);
         });
         if (type() == CommandType.LEASE_CHOSEN) {
-            demands.forEach(demand -> out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
+            demands.forEach(demand ->
+                    out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
         }
     }
 

@@ -1,13 +1,13 @@
 package io.mq.core.delivery;
 
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.MessageId;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.MessageId;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
@@ -91,7 +91,8 @@ public final class DeliveryFilter {
         }
         Record record = RecordCodec.decodeCompactly(encoded);
         long time = batch.appendTimeMillis();
-        return Expiry.of(topic, record, time) > nowMillis && filter.matches(record, time, attempt, () -> MessageId.of(partition, offset));
+        return Expiry.of(topic, record, time) > nowMillis
+                && filter.matches(record, time, attempt, () -> MessageId.of(partition, offset));
     }
 
     /**

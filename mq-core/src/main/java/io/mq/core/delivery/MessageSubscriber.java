@@ -49,7 +49,12 @@ public interface MessageSubscriber extends Subscriber {
                 int size = record.remaining();
                 try {
                     if (slice.deliveryFilter()
-                            .admits(batch, record, slice.partition(), offset, slice.attempts().of(offset))) {
+                            .admits(
+                                    batch,
+                                    record,
+                                    slice.partition(),
+                                    offset,
+                                    slice.attempts().of(offset))) {
                         if (!canAccept(size)) {
                             return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
                         }

@@ -53,6 +53,7 @@ final class TtlHeader {
         return record.get(at) != NAME
                 || nameLength < 0
                 || (nameLength == Expiry.HEADER.length() && record.get(at + 4) == Expiry.HEADER.charAt(2))
-                || (nameLength == Record.EXPIRES_HEADER.length() && record.get(at + 4) == Record.EXPIRES_HEADER.charAt(2));
+                || (nameLength == Record.EXPIRES_HEADER.length()
+                        && record.get(at + 4) == Record.EXPIRES_HEADER.charAt(2));
     }
 }

@@ -1,8 +1,8 @@
 package io.mq.core.filter;
 
-import java.util.function.Supplier;
 import io.mq.batch.Record;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /** The message that a filter is evaluated against. */
 record Candidate(Record record, long appendTimeMillis, long attempt, Supplier<String> id) {

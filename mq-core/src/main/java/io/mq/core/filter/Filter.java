@@ -1,10 +1,10 @@
 package io.mq.core.filter;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.mq.batch.Record;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A message selector (Jakarta Messaging 3.1, section 3.8.1) over a message's headers, key, timestamp and delivery
@@ -75,7 +75,9 @@ public final class Filter {
 
     /** Returns the id if the whole filter is {@code JMSCorrelationID = 'id'}. */
     public Optional<String> correlationId() {
-        return Optional.of(BY_CORRELATION_ID.matcher(text)).filter(Matcher::matches).map(found -> found.group(1));
+        return Optional.of(BY_CORRELATION_ID.matcher(text))
+                .filter(Matcher::matches)
+                .map(found -> found.group(1));
     }
 
     /** Returns the source text, which is empty for {@link #ALL}. */

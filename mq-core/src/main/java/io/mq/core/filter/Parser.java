@@ -1,8 +1,8 @@
 package io.mq.core.filter;
 
-import java.math.BigInteger;
-import io.mq.core.filter.Term.Type;
+import io.mq.core.filter.Term.ValueType;
 import io.mq.core.filter.Tokens.Kind;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,7 +71,7 @@ final class Parser {
         if (tokens.kind() != Kind.END) {
             throw tokens.refusal(tokens.place(), "expected an operator such as AND or OR, or the end");
         }
-        return require(Type.CONDITION, whole);
+        return require(ValueType.CONDITION, whole);
     }
 
     private Term or() {
@@ -83,11 +83,11 @@ final class Parser {
         if (!tokens.isAt(operator)) {
             return first;
         }
-        List<Expression> parts = new ArrayList<>(List.of(require(Type.CONDITION, first)));
+        List<Expression> parts = new ArrayList<>(List.of(require(ValueType.CONDITION, first)));
         while (tokens.tryTake(operator)) {
-            parts.add(require(Type.CONDITION, operand.get()));
+            parts.add(require(ValueType.CONDITION, operand.get()));
         }
-        return new Term(Type.CONDITION, first.place(), decidedBy(operator.equals("OR"), parts));
+        return new Term(ValueType.CONDITION, first.place(), decidedBy(operator.equals("OR"), parts));
     }
 
     /**
@@ -112,11 +112,11 @@ final class Parser {
     private Term not() {
         int place = tokens.place();
         if (tokens.tryTake("NOT")) {
-            return new Term(Type.CONDITION, place, negatedIf(true, require(Type.CONDITION, nested(this::not))));
+            return new Term(ValueType.CONDITION, place, negatedIf(true, require(ValueType.CONDITION, nested(this::not))));
         }
         Term left = sum();
         Expression predicate = predicateOf(left);
-        return predicate == null ? left : new Term(Type.CONDITION, place, predicate);
+        return predicate == null ? left : new Term(ValueType.CONDITION, place, predicate);
     }
 
     private static Expression negatedIf(boolean negated, Expression condition) {
@@ -138,7 +138,7 @@ final class Parser {
             // Reject arithmetic here. Otherwise `trace-id IS NULL` would parse as a subtraction and match every
             // message.
             if (left.value() instanceof Calculation) {
-                require(Type.ANY, left);
+                require(ValueType.ANY, left);
             }
             return message -> (left.value().of(message) != null) == present;
         }
@@ -154,7 +154,7 @@ final class Parser {
         }
         if (tokens.tryTake("LIKE")) {
             requireNameIfStrict(left);
-            return negatedIf(negated, like(require(Type.TEXT, left)));
+            return negatedIf(negated, like(require(ValueType.TEXT, left)));
         }
         if (negated) {
             throw tokens.refusal(tokens.place(), "expected BETWEEN, IN or LIKE");
@@ -169,20 +169,21 @@ final class Parser {
     }
 
     private Expression equality(Term left, boolean wanted, Term right) {
-        Expression other = left.type() == Type.ANY ? right.value() : require(left.type(), right);
+        Expression other = left.type() == ValueType.ANY ? right.value() : require(left.type(), right);
         return message -> Values.equal(left.value().of(message), other.of(message), wanted);
     }
 
     private Expression order(Term left, String operator, Term right) {
-        Expression a = require(Type.NUMBER, left);
-        Expression b = require(Type.NUMBER, right);
+        Expression a = require(ValueType.NUMBER, left);
+        Expression b = require(ValueType.NUMBER, right);
         IntPredicate wanted = ORDERS.get(operator);
         return message -> Values.ordered(a.of(message), b.of(message), wanted);
     }
 
     private Expression in(Term left) {
         tokens.expect("(");
-        Expression listed = isStrict || tokens.kind() == Kind.TEXT ? inTexts(require(Type.TEXT, left)) : inNumbers(left);
+        Expression listed =
+                isStrict || tokens.kind() == Kind.TEXT ? inTexts(require(ValueType.TEXT, left)) : inNumbers(left);
         tokens.expect(")");
         return listed;
     }
@@ -200,7 +201,7 @@ final class Parser {
         do {
             numbers.add(number(tokens.tryTake("-") ? "-" : ""));
         } while (tokens.tryTake(","));
-        Expression operand = require(Type.NUMBER, left);
+        Expression operand = require(ValueType.NUMBER, left);
         return message -> {
             Object value = operand.of(message);
             Number found = Values.number(value);
@@ -239,18 +240,19 @@ final class Parser {
         while (tokens.isAt(operator) || tokens.isAt(inverse)) {
             subtracted |= tokens.isAt("-");
             operators.append(tokens.take());
-            operands.add(require(Type.NUMBER, operand.get()));
+            operands.add(require(ValueType.NUMBER, operand.get()));
         }
         if (operands.isEmpty()) {
             return first;
         }
         return new Term(
-                Type.NUMBER,
+                ValueType.NUMBER,
                 first.place(),
-                new Calculation(require(Type.NUMBER, first), operators.toString(), operands, isStrict));
+                new Calculation(require(ValueType.NUMBER, first), operators.toString(), operands, isStrict));
     }
 
-    private record Calculation(Expression first, String operators, List<Expression> operands, boolean isStrict) implements Expression {
+    private record Calculation(Expression first, String operators, List<Expression> operands, boolean isStrict)
+            implements Expression {
 
         @Override
         public Object of(Candidate message) {
@@ -272,10 +274,10 @@ final class Parser {
         }
         String sign = tokens.take();
         if (tokens.kind() == Kind.NUMBER) {
-            return Term.constant(Type.NUMBER, place, number(sign));
+            return Term.constant(ValueType.NUMBER, place, number(sign));
         }
-        Expression operand = require(Type.NUMBER, nested(this::signed));
-        return new Term(Type.NUMBER, place, new Calculation(message -> 0L, sign, List.of(operand), isStrict));
+        Expression operand = require(ValueType.NUMBER, nested(this::signed));
+        return new Term(ValueType.NUMBER, place, new Calculation(message -> 0L, sign, List.of(operand), isStrict));
     }
 
     private Term operand(int place) {
@@ -285,11 +287,11 @@ final class Parser {
             return inner;
         }
         if (tokens.isAt("TRUE") || tokens.isAt("FALSE")) {
-            return Term.constant(Type.CONDITION, place, Boolean.valueOf(tokens.take()));
+            return Term.constant(ValueType.CONDITION, place, Boolean.valueOf(tokens.take()));
         }
         return switch (tokens.kind()) {
-            case TEXT -> Term.constant(Type.TEXT, place, isStrict ? new Values.Text(text()) : text());
-            case NUMBER -> Term.constant(Type.NUMBER, place, number(""));
+            case TEXT -> Term.constant(ValueType.TEXT, place, isStrict ? new Values.Text(text()) : text());
+            case NUMBER -> Term.constant(ValueType.NUMBER, place, number(""));
             case NAME -> named(tokens.take(), place);
             case QUOTED_NAME -> Term.header(tokens.take(), place);
             case SYMBOL, END ->
@@ -349,8 +351,8 @@ final class Parser {
         return term;
     }
 
-    private Expression require(Type type, Term term) {
-        if (term.type() != type && term.type() != Type.ANY) {
+    private Expression require(ValueType type, Term term) {
+        if (term.type() != type && term.type() != ValueType.ANY) {
             String hint = subtracted ? "; a name with a hyphen goes in double quotes, as in \"content-type\"" : "";
             throw tokens.refusal(term.place(), "expected " + type.words + " but found " + term.type().words + hint);
         }

@@ -9,8 +9,8 @@ import java.util.Objects;
  * @param place the index in the filter's text at which the term begins
  * @param isName whether the term is a single identifier
  */
-record Term(Type type, int place, Expression value, boolean isName) {
-    enum Type {
+record Term(ValueType type, int place, Expression value, boolean isName) {
+    enum ValueType {
         CONDITION("a condition"),
         NUMBER("a number"),
         TEXT("text"),
@@ -19,32 +19,32 @@ record Term(Type type, int place, Expression value, boolean isName) {
 
         final String words;
 
-        Type(String words) {
+        ValueType(String words) {
             this.words = words;
         }
     }
 
-    Term(Type type, int place, Expression value) {
+    Term(ValueType type, int place, Expression value) {
         this(type, place, value, false);
     }
 
-    static Term constant(Type type, int place, Object value) {
+    static Term constant(ValueType type, int place, Object value) {
         return new Term(type, place, message -> value);
     }
 
     static Term header(String name, int place) {
-        return name(Type.ANY, place, message -> message.header(name));
+        return name(ValueType.ANY, place, message -> message.header(name));
     }
 
     /** Resolves an identifier of the default dialect. */
     static Term named(String name, int place) {
         return switch (name) {
-            case "key", "JMSXGroupID" -> name(Type.ANY, place, Candidate::key);
-            case "attempt", "JMSXDeliveryCount" -> name(Type.NUMBER, place, Candidate::attempt);
-            case "timestamp", "JMSTimestamp" -> name(Type.NUMBER, place, Candidate::appendTimeMillis);
-            case "JMSDeliveryMode" -> name(Type.TEXT, place, message -> "PERSISTENT");
+            case "key", "JMSXGroupID" -> name(ValueType.ANY, place, Candidate::key);
+            case "attempt", "JMSXDeliveryCount" -> name(ValueType.NUMBER, place, Candidate::attempt);
+            case "timestamp", "JMSTimestamp" -> name(ValueType.NUMBER, place, Candidate::appendTimeMillis);
+            case "JMSDeliveryMode" -> name(ValueType.TEXT, place, message -> "PERSISTENT");
             case "JMSPriority" ->
-                name(Type.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
+                name(ValueType.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
             default -> header(name, place);
         };
     }
@@ -52,19 +52,19 @@ record Term(Type type, int place, Expression value, boolean isName) {
     /** Resolves an identifier of the strict dialect. */
     static Term strictlyNamed(String name, int place) {
         return switch (name) {
-            case "JMSXGroupID" -> name(Type.ANY, place, message -> Text.orNull(message.key()));
-            case "JMSXDeliveryCount" -> name(Type.NUMBER, place, Candidate::attempt);
-            case "JMSTimestamp" -> name(Type.NUMBER, place, JmsFields::timestamp);
-            case "JMSPriority" -> name(Type.NUMBER, place, message -> JmsFields.priority(message.record()));
-            case "JMSDeliveryMode" -> name(Type.TEXT, place, JmsFields::deliveryMode);
-            case "JMSMessageID" -> name(Type.ANY, place, JmsFields::messageId);
+            case "JMSXGroupID" -> name(ValueType.ANY, place, message -> Text.orNull(message.key()));
+            case "JMSXDeliveryCount" -> name(ValueType.NUMBER, place, Candidate::attempt);
+            case "JMSTimestamp" -> name(ValueType.NUMBER, place, JmsFields::timestamp);
+            case "JMSPriority" -> name(ValueType.NUMBER, place, message -> JmsFields.priority(message.record()));
+            case "JMSDeliveryMode" -> name(ValueType.TEXT, place, JmsFields::deliveryMode);
+            case "JMSMessageID" -> name(ValueType.ANY, place, JmsFields::messageId);
             case "JMSType", JmsFields.CORRELATION_ID ->
-                name(Type.ANY, place, message -> Text.orNull(message.header(name)));
-            default -> name(Type.ANY, place, message -> JmsFields.property(message, name));
+                name(ValueType.ANY, place, message -> Text.orNull(message.header(name)));
+            default -> name(ValueType.ANY, place, message -> JmsFields.property(message, name));
         };
     }
 
-    private static Term name(Type type, int place, Expression value) {
+    private static Term name(ValueType type, int place, Expression value) {
         return new Term(type, place, value, true);
     }
 }

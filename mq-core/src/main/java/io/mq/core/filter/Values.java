@@ -1,7 +1,7 @@
 package io.mq.core.filter;
 
-import java.util.function.Predicate;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**

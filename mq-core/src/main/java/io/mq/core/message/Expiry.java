@@ -32,7 +32,9 @@ public final class Expiry {
     public static long of(Topic topic, Record record, long appendTimeMillis) {
         long expiry = of(topic, appendTimeMillis);
         String absolute = record.lastHeaderValue(Record.EXPIRES_HEADER);
-        if (absolute != null && MILLIS.matcher(absolute).matches() && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
+        if (absolute != null
+                && MILLIS.matcher(absolute).matches()
+                && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
             expiry = Math.min(expiry, Long.parseLong(absolute));
         }
         // Avoids decoding all headers of a record that has no TTL header.

@@ -48,7 +48,8 @@ final class Browser {
         Page page = new Page(request);
         for (Backlog backlog : context.state().backlogs(group, topic)) {
             int partition = backlog.id().partition().partition();
-            if (partition >= from.partition() && !page.tryAddAll(backlog, partition == from.partition() ? from.offset() : 0)) {
+            if (partition >= from.partition()
+                    && !page.tryAddAll(backlog, partition == from.partition() ? from.offset() : 0)) {
                 return Listing.before(page.found, partition, page.offset);
             }
         }
@@ -71,7 +72,9 @@ final class Browser {
         Page(Listing.Request request) {
             this.request = request;
             this.isWaiting = request.state() == DeliveryState.READY;
-            boolean takesAll = request.search().isEmpty() && request.selector().isAll() && request.failure().equals(FailureFilter.ANY);
+            boolean takesAll = request.search().isEmpty()
+                    && request.selector().isAll()
+                    && request.failure().equals(FailureFilter.ANY);
             this.left = takesAll && !isWaiting ? request.size() : SCANNED_MAX;
         }
 
@@ -107,7 +110,9 @@ final class Browser {
                 if (item.isPresent()) {
                     examine(backlog, item.get());
                 } else {
-                    scannedBytes += content(new Place(backlog.id().partition(), at)).map(RecordCodec::weightOf).orElse(0);
+                    scannedBytes += content(new Place(backlog.id().partition(), at))
+                            .map(RecordCodec::weightOf)
+                            .orElse(0);
                 }
             }
             return true;

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.queue.LeasePlanner.Proposal;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
@@ -19,6 +18,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.LeasePlanner.Proposal;
 import io.mq.core.queue.Member.MemberCredit;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
@@ -218,7 +218,8 @@ final class Dispatcher {
         }
         if (selective > 0) {
             return member -> offers.stream()
-                    .anyMatch(offer -> !member.exhaustedPartitions.get(offer.queue.partition().partition()));
+                    .anyMatch(offer -> !member.exhaustedPartitions.get(
+                            offer.queue.partition().partition()));
         }
         boolean isBusy = offers.stream().anyMatch(offer -> offer.source.isBusy);
         return member -> isBusy;
@@ -307,7 +308,8 @@ final class Dispatcher {
     }
 
     private void leaseSelected(Offer offer, List<MemberCredit> withCredit, RetryPolicy retries) {
-        LeasePlanner planner = planners.computeIfAbsent(offer.queue, queue -> new LeasePlanner(context, queue, this::wake));
+        LeasePlanner planner =
+                planners.computeIfAbsent(offer.queue, queue -> new LeasePlanner(context, queue, this::wake));
         offer.source.download = null;
         backlog(offer.queue)
                 .flatMap(backlog -> planner.propose(topic, backlog, offer.backlogSummary, withCredit, retries))
@@ -369,7 +371,8 @@ final class Dispatcher {
                                         CompletableFuture.completedFuture(null));
                             } else {
                                 failed(
-                                        offer, affected,
+                                        offer,
+                                        affected,
                                         demands,
                                         Failures.toBrokerException(failure, "messages cannot be leased"));
                             }

@@ -1,10 +1,8 @@
 package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Item;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
@@ -24,7 +22,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -123,7 +123,9 @@ final class Intake {
 
     /** Predicts the state of a message that the queue has not read yet. Returns empty if the queue will drop it. */
     Optional<Item> preview(Topic topic, Backlog backlog, long offset) {
-        return read(topic, backlog.id(), offset, 1).arrivals().stream().findAny().map(backlog::preview);
+        return read(topic, backlog.id(), offset, 1).arrivals().stream()
+                .findAny()
+                .map(backlog::preview);
     }
 
     private Admission read(Topic topic, QueueId queue, long from, int count) {
@@ -147,8 +149,7 @@ final class Intake {
                 continue;
             }
             bytes += stored.map(Stored::bytes).orElse(0);
-            if (stored.isPresent()
-                    && stored.get().matches(filter, place)) {
+            if (stored.isPresent() && stored.get().matches(filter, place)) {
                 arrivals.add(arrival(topic, offset, stored.get(), digest));
             }
         }
@@ -172,12 +173,7 @@ final class Intake {
         long key = stored.record().key().map(bytes -> digestOf(bytes, digest)).orElse(0L);
         // An absolute expiry time can equal the append time, but a TTL of 0 would mean that there is none.
         long ttlMillis = expiry > stored.appendedAt() ? expiry - stored.appendedAt() : -1;
-        return new Arrival(
-                offset,
-                key,
-                stored.bytes(),
-                stored.appendedAt(),
-                expiry == Expiry.NEVER ? 0 : ttlMillis);
+        return new Arrival(offset, key, stored.bytes(), stored.appendedAt(), expiry == Expiry.NEVER ? 0 : ttlMillis);
     }
 
     /**

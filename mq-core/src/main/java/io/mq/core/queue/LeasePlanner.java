@@ -1,11 +1,19 @@
 package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.MessageChooser;
+import io.mq.core.backlog.MessageChooser.Result;
+import io.mq.core.backlog.MessageChooser.Stop;
 import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.LeaseCommand.Admission;
+import io.mq.core.command.LeaseCommand.Granted;
+import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.Member.MemberCredit;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,14 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import io.mq.core.backlog.Backlog.BacklogSummary;
-import io.mq.core.backlog.MessageChooser;
-import io.mq.core.backlog.MessageChooser.Result;
-import io.mq.core.backlog.MessageChooser.Stop;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.queue.Member.MemberCredit;
 
 /**
  * Plans the lease commands of one partition while some member has a {@link Selection}. The state machine cannot read
@@ -37,7 +37,8 @@ final class LeasePlanner {
     private boolean wantsMore;
 
     /** A submitted command. Its demands are for the {@code chosen} members, in the same order. */
-    record Proposal(List<MemberCredit> chosen, List<LeaseDemand> demands, CompletableFuture<List<List<Granted>>> result) {}
+    record Proposal(
+            List<MemberCredit> chosen, List<LeaseDemand> demands, CompletableFuture<List<List<Granted>>> result) {}
 
     /** @param planAgain requests another round, after other tasks have had their turn */
     LeasePlanner(QueueContext context, QueueId queue, Runnable planAgain) {
@@ -53,11 +54,14 @@ final class LeasePlanner {
     }
 
     /** Runs one round. Returns empty if no command was needed. A failure to read yields a failed proposal. */
-    Optional<Proposal> propose(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
+    Optional<Proposal> propose(
+            Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
         Round round = new Round(topic, backlog, summary, credits, retries);
         try {
             CompletableFuture<List<List<Granted>>> result = round.run();
-            return round.hasSubmitted ? Optional.of(new Proposal(round.chosen, round.demands, result)) : Optional.empty();
+            return round.hasSubmitted
+                    ? Optional.of(new Proposal(round.chosen, round.demands, result))
+                    : Optional.empty();
         } catch (BrokerException | SegmentNotCachedException e) {
             return Optional.of(new Proposal(List.of(), List.of(), CompletableFuture.failedFuture(e)));
         }
@@ -100,7 +104,8 @@ final class LeasePlanner {
             for (MemberCredit credit : credits) {
                 Selection selection = credit.member().request.selection();
                 competitors.merge(selection, 1, Integer::sum);
-                indexes.computeIfAbsent(selection, first -> new SelectionIndex(selection, context.memory())).add(credit.member());
+                indexes.computeIfAbsent(selection, first -> new SelectionIndex(selection, context.memory()))
+                        .add(credit.member());
             }
             boolean readsLog = capacity > 0 && (wantsMore || summary.ready() < QueueContext.MESSAGES_MAX);
             CompletableFuture<List<List<Granted>>> result;

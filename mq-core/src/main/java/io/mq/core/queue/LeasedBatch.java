@@ -126,9 +126,7 @@ public final class LeasedBatch {
                     topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), found));
             if (message.isPresent() && message.get().matches(filter, each.attempt())) {
                 messages.add(new LeasedMessage(
-                        message.get(),
-                        each.attempt(),
-                        new Token(partition, each.offset(), share.leaseId).toString()));
+                        message.get(), each.attempt(), new Token(partition, each.offset(), share.leaseId).toString()));
             } else {
                 dropped.add(new MessageSettlement(
                         each.offset(),

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.filter.Filter;
 import io.mq.core.backlog.Status;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import java.util.Arrays;
@@ -24,7 +24,8 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
      * @param size the page size; 0 means 100
      * @param token the {@code nextToken} of the previous page; empty for the first page
      */
-    public record Request(DeliveryState state, String search, FailureFilter failure, Filter selector, int size, String token) {
+    public record Request(
+            DeliveryState state, String search, FailureFilter failure, Filter selector, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
         public Request {
@@ -53,7 +54,8 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
 
         static List<Status> statusesOf(DeliveryState state) {
             return Arrays.stream(Status.values())
-                    .filter(status -> status.deliveryState() == state || (state == DeliveryState.READY && status == Status.BLOCKED))
+                    .filter(status -> status.deliveryState() == state
+                            || (state == DeliveryState.READY && status == Status.BLOCKED))
                     .toList();
         }
 

@@ -1,13 +1,13 @@
 package io.mq.core.queue;
 
-import io.mq.core.filter.Filter;
 import io.mq.core.command.LeaseCommand.Lease;
-import java.util.BitSet;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +48,11 @@ abstract class Member {
         }
 
         LeaseDemand demand(int messagesMax) {
-            Lease lease = new Lease(member.context.random().nextLong(), member.id, member.request.name(), member.lease().toMillis());
+            Lease lease = new Lease(
+                    member.context.random().nextLong(),
+                    member.id,
+                    member.request.name(),
+                    member.lease().toMillis());
             return new LeaseDemand(lease, messagesMax, bytes, held, isNewBatch, member.request.takesKeyRuns());
         }
     }
@@ -56,7 +60,9 @@ abstract class Member {
     /** Reserves the memory for the member's selector, or throws {@code LIMIT_REACHED}. */
     final void reserveMemory(Topic topic) {
         Filter selector = request.selection().selector();
-        reservedBytes = selector.isAll() ? 0 : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.EMPTY_HEAP_BYTES;
+        reservedBytes = selector.isAll()
+                ? 0
+                : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.EMPTY_HEAP_BYTES;
         context.memory().reserveSelection(reservedBytes);
     }
 

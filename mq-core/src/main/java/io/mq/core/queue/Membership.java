@@ -229,7 +229,8 @@ public final class Membership extends Member {
         partitions.add(partition);
         share.granted().stream()
                 .filter(each -> each.heldMax() < Integer.MAX_VALUE)
-                .forEach(each -> suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone())));
+                .forEach(each -> suspects.add(
+                        new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone())));
         worker.take(leasedBatch(topic, List.of(share)));
     }
 
@@ -256,7 +257,8 @@ public final class Membership extends Member {
         if (drain == null || drain.wasBusy || worker.isBusy()) {
             return true;
         }
-        boolean mayRecover = (hasLeaseFailed || miss.isPresent()) && nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
+        boolean mayRecover =
+                (hasLeaseFailed || miss.isPresent()) && nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
         if (!(mayComeSoon || mayRecover) || credit(topic).messages() <= 0) {
             drain.onDone.run();
             drain = null;

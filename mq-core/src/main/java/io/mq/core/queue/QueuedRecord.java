@@ -1,9 +1,9 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.filter.Filter;
-import io.mq.batch.Record;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.Topic;
 import java.time.Instant;
@@ -12,7 +12,11 @@ import java.time.Instant;
 public record QueuedRecord(Topic topic, int partition, long offset, Instant appendTime, Record record) {
     static QueuedRecord of(Topic topic, Backlog backlog, Item item, Record record) {
         return new QueuedRecord(
-                topic, backlog.id().partition().partition(), item.offset(), Instant.ofEpochMilli(item.appendedAt()), record);
+                topic,
+                backlog.id().partition().partition(),
+                item.offset(),
+                Instant.ofEpochMilli(item.appendedAt()),
+                record);
     }
 
     public String messageId() {

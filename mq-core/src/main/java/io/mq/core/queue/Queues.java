@@ -1,7 +1,6 @@
 package io.mq.core.queue;
 
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.message.Claim;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DeliveryConfig;
@@ -10,6 +9,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.QueueId;
@@ -128,10 +128,12 @@ public final class Queues {
         // Another node may just have stored the claim that a consumer names, so catch up before checking it.
         CompletableFuture<Topic> found = Claim.idIn(request.consumerId()).isEmpty()
                 ? context.host().topic(request.topic())
-                : context.host().caughtUp().thenRun(request.permissionCheck()).thenCompose(allowed -> context.host().topic(request.topic()));
-        return found.thenCompose(topic -> context.host()
-                        .begin(request.group(), topic, request.start())
-                        .thenApply(begun -> topic));
+                : context.host()
+                        .caughtUp()
+                        .thenRun(request.permissionCheck())
+                        .thenCompose(allowed -> context.host().topic(request.topic()));
+        return found.thenCompose(topic ->
+                context.host().begin(request.group(), topic, request.start()).thenApply(begun -> topic));
     }
 
     /** Settles messages and returns one result per settlement, in the same order. */

@@ -1,6 +1,11 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Lookahead.Entry;
+import io.mq.core.backlog.RankedOffsets;
+import io.mq.core.filter.Filter;
+import io.mq.core.filter.JmsFields;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,11 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import io.mq.batch.Record;
-import io.mq.core.backlog.Lookahead.Entry;
-import io.mq.core.filter.Filter;
-import io.mq.core.filter.JmsFields;
-import io.mq.core.backlog.RankedOffsets;
 import java.util.function.IntPredicate;
 
 /**
@@ -58,7 +58,9 @@ final class SelectionIndex {
     SelectionIndex(Selection selection, StateMemory memory) {
         this.selection = selection;
         this.memory = memory;
-        this.mayMatch = selection.selector().correlationId()
+        this.mayMatch = selection
+                .selector()
+                .correlationId()
                 .map(SelectionIndex::hashOf)
                 .<IntPredicate>map(hash -> traits -> traits == 0 || (traits & ~PRIORITY_MASK) == hash)
                 .orElse(traits -> true);
@@ -89,7 +91,8 @@ final class SelectionIndex {
 
     /** Examines further messages, as far as the scan's budget allows. May block on the disk. */
     void advance(SelectionScan scan, Filter groupFilter) {
-        Basis current = new Basis(scan.backlog, scan.lookahead.revision(selection.selector().usesAttempt()), groupFilter);
+        Basis current = new Basis(
+                scan.backlog, scan.lookahead.revision(selection.selector().usesAttempt()), groupFilter);
         if (!current.equals(basis)) {
             basis = current;
             matches.clear();

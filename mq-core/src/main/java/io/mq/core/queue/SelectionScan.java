@@ -1,17 +1,17 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Lookahead;
+import io.mq.core.backlog.Lookahead.Entry;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import io.mq.batch.Record;
-import io.mq.core.backlog.Lookahead.Entry;
-import io.mq.core.backlog.Item;
 
 /**
  * Reads the records that the {@link SelectionIndex}es of a partition need in one round of planning. Each record is
@@ -53,12 +53,20 @@ final class SelectionScan {
 
     /** Returns empty for a damaged or deleted record. */
     Optional<QueuedRecord> read(Entry entry) {
-        Optional<QueuedRecord> message = records.computeIfAbsent(entry.offset(), offset -> content(entry).map(record -> {
-            readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
-            return new QueuedRecord(
-                    topic, backlog.id().partition().partition(), offset, Instant.ofEpochMilli(entry.appendedAt()), record);
-        }));
-        work += message.map(QueuedRecord::record).map(record -> record.sizeInBytes() - record.payload().remaining()).orElse(0);
+        Optional<QueuedRecord> message = records.computeIfAbsent(
+                entry.offset(),
+                offset -> content(entry).map(record -> {
+                    readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
+                    return new QueuedRecord(
+                            topic,
+                            backlog.id().partition().partition(),
+                            offset,
+                            Instant.ofEpochMilli(entry.appendedAt()),
+                            record);
+                }));
+        work += message.map(QueuedRecord::record)
+                .map(record -> record.sizeInBytes() - record.payload().remaining())
+                .orElse(0);
         return message;
     }
 
@@ -67,7 +75,9 @@ final class SelectionScan {
         try {
             // Retention may just have moved the record to a side log.
             return stored.content(topic, entry.content())
-                    .or(() -> backlog.find(entry.offset()).map(Item::content).flatMap(moved -> stored.content(topic, moved)));
+                    .or(() -> backlog.find(entry.offset())
+                            .map(Item::content)
+                            .flatMap(moved -> stored.content(topic, moved)));
         } catch (BrokerException e) {
             DamagedRecords.requireDamage(e);
             return Optional.empty();

@@ -1,11 +1,11 @@
 package io.mq.core.queue;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the heap that the state of all queues and scheduled messages uses.
@@ -165,7 +165,8 @@ public final class StateMemory {
     void reserveSelection(long bytes) {
         if (bytes > 0 && !hasRoomForSelections(bytes)) {
             throw account.refusal(
-                    Reason.LIMIT_REACHED, "the selectors of consumers may use a quarter of the share; close some consumers, shorten their selectors");
+                    Reason.LIMIT_REACHED,
+                    "the selectors of consumers may use a quarter of the share; close some consumers, shorten their selectors");
         }
         chargeSelections(bytes);
     }

@@ -1,7 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.filter.Filter;
-import io.mq.core.message.MessageId;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -12,7 +10,9 @@ import io.mq.core.backlog.Status;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
 import io.mq.core.memory.ReadPool;
+import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -68,7 +68,8 @@ final class StoredRecords {
     record Stored(Record record, int bytes, long appendedAt) {
         /** Tests the message at {@code place} for its first delivery attempt. */
         boolean matches(Filter filter, Place place) {
-            return filter.isAll() || filter.matches(record, appendedAt, 1, () -> MessageId.of(place.log(), place.offset()));
+            return filter.isAll()
+                    || filter.matches(record, appendedAt, 1, () -> MessageId.of(place.log(), place.offset()));
         }
     }
 

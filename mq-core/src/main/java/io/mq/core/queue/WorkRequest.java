@@ -57,7 +57,16 @@ public record WorkRequest(
     }
 
     public WorkRequest withSelection(Selection wanted) {
-        return new WorkRequest(topic, group, consumerId, client, start, lease, takesKeyRuns || wanted.hasKeyAffinity(), wanted, permissionCheck);
+        return new WorkRequest(
+                topic,
+                group,
+                consumerId,
+                client,
+                start,
+                lease,
+                takesKeyRuns || wanted.hasKeyAffinity(),
+                wanted,
+                permissionCheck);
     }
 
     String name() {

@@ -1,6 +1,5 @@
 package io.mq.core.search;
 
-import java.util.function.Supplier;
 import io.mq.batch.Record;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
@@ -12,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The conditions of a search. A message must meet all of them.

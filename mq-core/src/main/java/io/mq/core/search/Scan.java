@@ -1,6 +1,5 @@
 package io.mq.core.search;
 
-import io.mq.core.message.MessageId;
 import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
@@ -9,6 +8,7 @@ import io.mq.batch.RecordCodec;
 import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
+import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -166,7 +166,8 @@ final class Scan {
         try {
             RecordCodec.requireReadable(encoded.duplicate());
             Record record = RecordCodec.decodeCompactly(encoded);
-            if (query.criteria().areMetBy(record, batch.appendTimeMillis(), () -> MessageId.of(place.log(), place.offset()))
+            if (query.criteria()
+                            .areMetBy(record, batch.appendTimeMillis(), () -> MessageId.of(place.log(), place.offset()))
                     && deliveryFilter.admits(batch, encoded, place.log(), place.offset(), 1)) {
                 keep(place, batch, record);
             }

@@ -1,10 +1,19 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.RetryPolicy;
-import java.io.IOException;
-import io.mq.core.delivery.StartPosition;
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.queue.Settlement.Action;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,22 +21,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import static io.mq.batch.Records.record;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.mq.batch.Record;
-import io.mq.batch.Record.Header;
-import org.junit.jupiter.api.Test;
-import static org.awaitility.Awaitility.await;
-import io.mq.core.queue.Settlement.Action;
-import io.mq.core.message.DeliveryState;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class SelectionTest extends QueueFixture {
     /** A stream with priority order and key affinity, which has credit only while it pulls. */
@@ -37,7 +38,8 @@ class SelectionTest extends QueueFixture {
         private final List<LeasedBatch> batches = new CopyOnWriteArrayList<>();
 
         Puller(String selector) {
-            membership = queues().join(request(selector, true), OptionalInt.of(Integer.MAX_VALUE), this).join();
+            membership = queues().join(request(selector, true), OptionalInt.of(Integer.MAX_VALUE), this)
+                    .join();
         }
 
         List<LeasedMessage> pull(int max) {
@@ -49,7 +51,9 @@ class SelectionTest extends QueueFixture {
                 drained.complete(null);
             });
             drained.orTimeout(1, TimeUnit.MINUTES).join();
-            return batches.stream().flatMap(batch -> batch.open().join().stream()).toList();
+            return batches.stream()
+                    .flatMap(batch -> batch.open().join().stream())
+                    .toList();
         }
 
         @Override
@@ -68,11 +72,14 @@ class SelectionTest extends QueueFixture {
     }
 
     private static WorkRequest request(String selector, boolean isSession) {
-        return new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()).withSelection(Selection.parse("jms:" + selector, isSession, isSession));
+        return new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty())
+                .withSelection(Selection.parse("jms:" + selector, isSession, isSession));
     }
 
     private List<LeasedMessage> select(String selector) {
-        return queues().receive(request(selector, false), 1000, Duration.ZERO).thenCompose(LeasedBatch::open).join();
+        return queues().receive(request(selector, false), 1000, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join();
     }
 
     private static Record with(String text, String header, Object value) {
@@ -81,7 +88,8 @@ class SelectionTest extends QueueFixture {
 
     private void nackNewestFirst(List<LeasedMessage> messages) {
         List<Settlement> nacks = new ArrayList<>();
-        messages.forEach(each -> nacks.add(0, new Settlement(each.token(), Action.NACK, Optional.of(Duration.ZERO), "")));
+        messages.forEach(
+                each -> nacks.add(0, new Settlement(each.token(), Action.NACK, Optional.of(Duration.ZERO), "")));
         queues().settle(TOPIC, GROUP, nacks).join();
     }
 
@@ -89,7 +97,12 @@ class SelectionTest extends QueueFixture {
         List<String> texts = new ArrayList<>();
         String token = "";
         do {
-            Listing page = queues().operations().list(TOPIC, GROUP, new Listing.Request(DeliveryState.READY, "", pageSize, token).withSelector(selector)).join();
+            Listing page = queues().operations()
+                    .list(
+                            TOPIC,
+                            GROUP,
+                            new Listing.Request(DeliveryState.READY, "", pageSize, token).withSelector(selector))
+                    .join();
             page.messages().forEach(listed -> texts.add(text(listed.message().record())));
             token = page.nextToken();
         } while (!token.isEmpty());
@@ -137,7 +150,8 @@ class SelectionTest extends QueueFixture {
         String large = ("a LIKE '" + "x".repeat(250) + "' OR ").repeat(15) + "b";
         List<Puller> pullers = new ArrayList<>();
 
-        assertThatThrownBy(() -> IntStream.range(0, 2000).forEach(i -> pullers.add(new Puller(large)))).hasMessageContaining("selectors of consumers");
+        assertThatThrownBy(() -> IntStream.range(0, 2000).forEach(i -> pullers.add(new Puller(large))))
+                .hasMessageContaining("selectors of consumers");
 
         pullers.forEach(puller -> puller.membership.leave(Membership.LeaveReason.FINISHED));
         await().until(() -> queues().dispatchers().count() == 0);
@@ -164,7 +178,10 @@ class SelectionTest extends QueueFixture {
         settle(puller.pull(5), Action.ACK);
         assertThat(puller.pull(5)).isEmpty();
 
-        fixture.broker().groups().seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false)).join();
+        fixture.broker()
+                .groups()
+                .seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false))
+                .join();
 
         assertThat(texts(puller.pull(5))).containsExactly("a");
     }
@@ -190,7 +207,9 @@ class SelectionTest extends QueueFixture {
         settle(receive(1), Action.PARK);
 
         MessagePlace place = new MessagePlace(0, 0);
-        queues().operations().edit(TOPIC, GROUP, place, Optional.empty(), List.of(new Header("JMSCorrelationID", "new")), Set.of()).join();
+        queues().operations()
+                .edit(TOPIC, GROUP, place, Optional.empty(), List.of(new Header("JMSCorrelationID", "new")), Set.of())
+                .join();
         queues().operations().free(TOPIC, GROUP, List.of(place)).join();
 
         assertThat(texts(puller.pull(1))).containsExactly("a");
@@ -199,7 +218,12 @@ class SelectionTest extends QueueFixture {
     @Test
     void higherPriorityGoesFirstExceptWithinKey() {
         Puller puller = new Puller("");
-        publish(with("low", "mq.priority", 0), record("k", "k1"), record("usual"), record("k", "k2", new Header("mq.priority", "9")), with("high", "mq.priority", 7));
+        publish(
+                with("low", "mq.priority", 0),
+                record("k", "k1"),
+                record("usual"),
+                record("k", "k2", new Header("mq.priority", "9")),
+                with("high", "mq.priority", 7));
         assertThat(texts(puller.pull(1))).containsExactly("high");
         publish(with("late", "mq.priority", 5));
 
@@ -268,7 +292,11 @@ class SelectionTest extends QueueFixture {
     void absoluteExpiryAppliesEvenIfItIsNotAfterTheAppend() {
         publish(record("clock"));
         long now = receive(1).get(0).message().appendTime().toEpochMilli();
-        publish(with("past", "mq.expires", now - 5), with("now", "mq.expires", now), with("soon", "mq.expires", now + 1000), with("never", "mq.expires", 0));
+        publish(
+                with("past", "mq.expires", now - 5),
+                with("now", "mq.expires", now),
+                with("soon", "mq.expires", now + 1000),
+                with("never", "mq.expires", 0));
         assertThat(browse("", 10)).containsExactly("soon", "never");
 
         fixture.passTime(Duration.ofSeconds(1));
@@ -289,23 +317,34 @@ class SelectionTest extends QueueFixture {
 
     @Test
     void competingConsumersCompleteEachMessageOnceAndEachKeyInOrder() {
-        List<Puller> pullers = Stream.of("n = 0", "n = 0", "n > 0", "").map(Puller::new).toList();
-        publish(1500, i -> record("k" + i % 37, "" + i, new Header("n", "" + i % 7), new Header("mq.priority", "" + i % 10)));
+        List<Puller> pullers =
+                Stream.of("n = 0", "n = 0", "n > 0", "").map(Puller::new).toList();
+        publish(
+                1500,
+                i -> record("k" + i % 37, "" + i, new Header("n", "" + i % 7), new Header("mq.priority", "" + i % 10)));
         List<Integer> done = new CopyOnWriteArrayList<>();
 
-        pullers.stream().map(puller -> CompletableFuture.runAsync(() -> {
-            for (int round = 0; done.size() < 1500; round++) {
-                List<LeasedMessage> held = new ArrayList<>(puller.pull(30));
-                held.addAll(puller.pull(30));
-                boolean commits = round % 4 > 0;
-                if (commits) {
-                    done.addAll(texts(held).stream().map(Integer::valueOf).toList());
-                }
-                settle(held, commits ? Action.ACK : Action.RELEASE);
-            }
-        }, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join);
+        pullers.stream()
+                .map(puller -> CompletableFuture.runAsync(
+                        () -> {
+                            for (int round = 0; done.size() < 1500; round++) {
+                                List<LeasedMessage> held = new ArrayList<>(puller.pull(30));
+                                held.addAll(puller.pull(30));
+                                boolean commits = round % 4 > 0;
+                                if (commits) {
+                                    done.addAll(texts(held).stream()
+                                            .map(Integer::valueOf)
+                                            .toList());
+                                }
+                                settle(held, commits ? Action.ACK : Action.RELEASE);
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
 
         assertThat(done).hasSize(1500).doesNotHaveDuplicates();
-        assertThat(done.stream().collect(Collectors.groupingBy(i -> i % 37)).values()).allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+        assertThat(done.stream().collect(Collectors.groupingBy(i -> i % 37)).values())
+                .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
     }
 }

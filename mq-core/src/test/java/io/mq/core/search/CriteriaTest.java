@@ -14,7 +14,10 @@ class CriteriaTest {
 
     private static boolean finds(String text, String payload) {
         return new Criteria(Optional.empty(), Map.of(), text, Filter.ALL)
-                .areMetBy(new Record(Optional.empty(), StandardCharsets.UTF_8.encode(payload), List.of()), 0, () -> "1-0-0");
+                .areMetBy(
+                        new Record(Optional.empty(), StandardCharsets.UTF_8.encode(payload), List.of()),
+                        0,
+                        () -> "1-0-0");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.command.AdvanceLogStartCommand;
@@ -13,6 +12,7 @@ import io.mq.core.command.CopyMessagesCommand.Source;
 import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.command.MirrorTopicCommand;
@@ -61,7 +61,10 @@ public final class QueueCommandMix {
                 new ConfigureGroupCommand(
                         queue.group(),
                         Optional.of(GroupSettings.DEFAULTS.asQueue()).filter(any -> random.nextBoolean()),
-                        GroupSettings.DEFAULTS.asQueue().withFilter(List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset)),
+                        GroupSettings.DEFAULTS
+                                .asQueue()
+                                .withFilter(
+                                        List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset)),
                         now),
                 new LeaseCommand(
                         queue,
@@ -69,12 +72,19 @@ public final class QueueCommandMix {
                         RETRIES,
                         new Admission(0, 7, arrivals),
                         List.of(new LeaseDemand(
-                                new Lease(Long.MIN_VALUE, Long.MAX_VALUE, "w", 30_000),
-                                4,
-                                100,
-                                0,
-                                true,
-                                random.nextBoolean()).of(offset % 2 == 0 ? List.of() : List.of(new Choice(2, Choice.NO_PREDECESSOR), new Choice(5, 2), new Choice(offset, 0))))),
+                                        new Lease(Long.MIN_VALUE, Long.MAX_VALUE, "w", 30_000),
+                                        4,
+                                        100,
+                                        0,
+                                        true,
+                                        random.nextBoolean())
+                                .of(
+                                        offset % 2 == 0
+                                                ? List.of()
+                                                : List.of(
+                                                        new Choice(2, Choice.NO_PREDECESSOR),
+                                                        new Choice(5, 2),
+                                                        new Choice(offset, 0))))),
                 new SettleCommand(
                         queue,
                         now,

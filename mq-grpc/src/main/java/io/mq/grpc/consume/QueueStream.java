@@ -1,6 +1,5 @@
 package io.mq.grpc.consume;
 
-import io.mq.proto.Drained;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
@@ -16,6 +15,7 @@ import io.mq.grpc.wire.RawResponse;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Drained;
 import io.mq.proto.Settlement;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +118,8 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private void settle(List<Settlement> settlements) {
         int weight = 1 + settlements.size();
         settling += weight;
-        CompletableFuture<?> answered = QueueMessages.settle(session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
+        CompletableFuture<?> answered = QueueMessages.settle(
+                        session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             settling -= weight;
@@ -179,9 +180,13 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     @Override
     void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         if (!messages.isEmpty()) {
-            long bytes = messages.stream().mapToLong(leased -> leased.message().record().sizeInBytes()).sum();
+            long bytes = messages.stream()
+                    .mapToLong(leased -> leased.message().record().sizeInBytes())
+                    .sum();
             credit.take(messages.size(), bytes);
-            sendResponse(ConsumeResponse.newBuilder().setLeased(QueueMessages.toProto(messages, leasedBatch.lease()).toBuilder().setCreditBytes(bytes)));
+            sendResponse(ConsumeResponse.newBuilder()
+                    .setLeased(QueueMessages.toProto(messages, leasedBatch.lease()).toBuilder()
+                            .setCreditBytes(bytes)));
         }
     }
 

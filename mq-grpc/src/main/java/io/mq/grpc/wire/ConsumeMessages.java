@@ -51,7 +51,10 @@ public final class ConsumeMessages {
                 init.getAckMode() == AckMode.LOG || init.getAckMode() == AckMode.ACK_MODE_UNSPECIFIED,
                 "ack_mode",
                 "must be LOG or unset; only Consume also accepts QUEUE");
-        require(init.getSelector().isEmpty(), "selector", "applies only to queue groups; set the group's filter instead");
+        require(
+                init.getSelector().isEmpty(),
+                "selector",
+                "applies only to queue groups; set the group's filter instead");
         require(!init.getKeyAffinity(), "key_affinity", "applies only to queue groups; leave it unset");
         require(!init.getPriorityOrder(), "priority_order", "applies only to queue groups; leave it unset");
         var start = StartPositions.of("start", init.getStart());

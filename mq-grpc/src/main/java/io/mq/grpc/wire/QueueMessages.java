@@ -1,10 +1,10 @@
 package io.mq.grpc.wire;
 
-import io.mq.core.queue.Selection;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.Selection;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.Session;
@@ -30,11 +30,12 @@ public final class QueueMessages {
 
     public static WorkRequest request(ReceiveRequest request, String client) {
         return new WorkRequest(
-                request.getTopic(),
-                request.getConsumerGroup(),
-                request.getConsumerId(),
-                client,
-                Times.optional("lease", request.hasLease(), request.getLease())).withSelection(Selection.parse(request.getSelector(), request.getPriorityOrder(), false));
+                        request.getTopic(),
+                        request.getConsumerGroup(),
+                        request.getConsumerId(),
+                        client,
+                        Times.optional("lease", request.hasLease(), request.getLease()))
+                .withSelection(Selection.parse(request.getSelector(), request.getPriorityOrder(), false));
     }
 
     public static WorkRequest request(ConsumeInit init, String client) {
@@ -44,13 +45,14 @@ public final class QueueMessages {
                 "must name exactly one topic in a queue group; open a stream for each topic");
         ConsumeMessages.require(!init.hasShard(), "shard", "applies only to log groups; leave it unset");
         return new WorkRequest(
-                init.getTopics(0),
-                init.getConsumerGroup(),
-                init.getConsumerId(),
-                client,
-                StartPositions.of("start", init.getStart()),
-                Times.optional("lease", init.hasLease(), init.getLease()),
-                init.getKeyRuns()).withSelection(Selection.parse(init.getSelector(), init.getPriorityOrder(), init.getKeyAffinity()));
+                        init.getTopics(0),
+                        init.getConsumerGroup(),
+                        init.getConsumerId(),
+                        client,
+                        StartPositions.of("start", init.getStart()),
+                        Times.optional("lease", init.hasLease(), init.getLease()),
+                        init.getKeyRuns())
+                .withSelection(Selection.parse(init.getSelector(), init.getPriorityOrder(), init.getKeyAffinity()));
     }
 
     public static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {
