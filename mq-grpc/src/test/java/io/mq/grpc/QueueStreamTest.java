@@ -1,6 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.proto.PublishRequest;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +21,7 @@ import io.mq.proto.GroupSettings;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.PublishRequest;
 import io.mq.proto.QueueFigures;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.SettleRequest;
@@ -356,7 +356,12 @@ class QueueStreamTest {
         server.createTopic("wide", 4);
         Work work = ready(init(0).setTopics(0, "wide").setSelector("n >= 4").setPriorityOrder(true));
         for (int n = 0; n < 12; n++) {
-            server.queue().publish(PublishRequest.newBuilder().setTopic("wide").setPartition(n % 4).putHeaders("n", "" + n).build());
+            server.queue()
+                    .publish(PublishRequest.newBuilder()
+                            .setTopic("wide")
+                            .setPartition(n % 4)
+                            .putHeaders("n", "" + n)
+                            .build());
         }
 
         assertThat(work.pull(100)).hasSize(8);

@@ -112,7 +112,8 @@ final class Parser {
     private Term not() {
         int place = tokens.place();
         if (tokens.tryTake("NOT")) {
-            return new Term(ValueType.CONDITION, place, negatedIf(true, require(ValueType.CONDITION, nested(this::not))));
+            return new Term(
+                    ValueType.CONDITION, place, negatedIf(true, require(ValueType.CONDITION, nested(this::not))));
         }
         Term left = sum();
         Expression predicate = predicateOf(left);

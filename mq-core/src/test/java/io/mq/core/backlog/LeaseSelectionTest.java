@@ -1,18 +1,19 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.QueueId;
-import io.mq.core.message.RetryPolicy;
-import java.util.List;
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.command.LeaseCommand.Choice;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LeaseSelectionTest {
@@ -20,9 +21,20 @@ class LeaseSelectionTest {
 
     /** Leases from a queue of three messages with the same key. */
     private List<Long> lease(long member, Choice... choices) {
-        Admission admission = new Admission(0, 3, LongStream.range(0, 3).mapToObj(offset -> new Arrival(offset, 7, 1, 0, 0)).toList());
-        LeaseDemand demand = new LeaseDemand(new Lease(member, member, "w", 1000), 10, 100, 0, true, true, List.of(choices));
-        return backlog.lease(new LeaseCommand(backlog.id(), 0, RetryPolicy.DEFAULTS, admission, List.of(demand))).get(0).stream().map(Granted::offset).toList();
+        Admission admission = new Admission(
+                0,
+                3,
+                LongStream.range(0, 3)
+                        .mapToObj(offset -> new Arrival(offset, 7, 1, 0, 0))
+                        .toList());
+        LeaseDemand demand =
+                new LeaseDemand(new Lease(member, member, "w", 1000), 10, 100, 0, true, true, List.of(choices));
+        return backlog
+                .lease(new LeaseCommand(backlog.id(), 0, RetryPolicy.DEFAULTS, admission, List.of(demand)))
+                .get(0)
+                .stream()
+                .map(Granted::offset)
+                .toList();
     }
 
     @Test
