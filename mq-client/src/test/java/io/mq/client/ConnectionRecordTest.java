@@ -45,11 +45,14 @@ class ConnectionRecordTest extends WithRealBroker {
         one.subscribe(one.createTemporaryTopic().name(), "");
         String replies = one.createTemporaryQueue().name();
         admin.createTopic(replies + ".dlq", 1).join();
+client.producer(replies).send(Message.of("reply")).join();
+publish("unrelated");
         assertRefused("CLIENT_ID_IN_USE", () -> other.claimClientId("café 1"));
 
         one.close();
 
         assertNothingIsLeft();
+assertThat(broker.core().status().producers()).isOne();
         other.claimClientId("café 1");
         assertRefused("TOPIC_NOT_FOUND", () -> client.destinations().ensureQueue(replies, true));
         one.ended().join();

@@ -1,10 +1,15 @@
 package io.mq.system;
 
+import io.mq.client.QueueWorker;
+import io.mq.client.WorkerConfig;
+import java.util.concurrent.CopyOnWriteArrayList;
 import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Partitioner;
 import io.mq.client.ConsumedMessage;
+import io.mq.client.Claim;
+import io.mq.client.ConnectionRecord;
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.MqClient;
@@ -57,7 +62,35 @@ class ConsumersOfSixShardsIT extends QueuesContract {
         }
     }
 
-    /**
+    @Test
+void connectionOwnsGroupsAndTopicsInEveryShard() {
+publishToEach(0, 1);
+try (MqClient client = servers.javaClient(DRAINED_NODE)) {
+ConnectionRecord record = client.connectionRecord();
+for (String group : groups("owned")) {
+assertReceivesOnlyNewMessage(client, record.subscribeShared(group, name, ""), name);
+Claim replies = record.createTemporaryQueue();
+assertReceivesOnlyNewMessage(client, replies, replies.name());
+}
+
+record.close();
+
+assertThat(client.admin().listTopics("tmp.", "").join().items()).isEmpty();
+assertThat(client.admin().listGroups("tmp.", "").join().items()).isEmpty();
+assertThat(client.admin().listGroups("owned", "").join().items()).isEmpty();
+}
+}
+
+private void assertReceivesOnlyNewMessage(MqClient client, Claim claim, String topic) {
+List<String> received = new CopyOnWriteArrayList<>();
+QueueWorker worker = client.worker(WorkerConfig.group(claim.name(), topic).consumerId(claim.newConsumerId()).build(), message -> received.add(message.payloadText()));
+try (worker; Producer producer = client.producer(topic)) {
+producer.send(io.mq.client.Message.of(claim.name())).join();
+soon().untilAsserted(() -> assertThat(received).containsExactly(claim.name()));
+}
+}
+
+/**
      * Returns one group name for each shard. A group's name determines which shard's leader coordinates the group, so
      * these groups cover all coordinators.
      */
@@ -93,7 +126,8 @@ class ConsumersOfSixShardsIT extends QueuesContract {
             subscribers.forEach(subscriber -> subscriber.atLeast(PARTITIONS));
             consumers.forEach(consumer -> poll(PARTITIONS, consumer));
 
-            servers.kill(0);
+            Claim replies = client.connectionRecord().createTemporaryQueue();
+servers.kill(0);
             for (String group : Stream.concat(groups("plain").stream(), groups("java").stream())
                     .toList()) {
                 soon().ignoreExceptions()
@@ -111,6 +145,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
                         poll(PARTITIONS, consumer), ConsumedMessage::partition, ConsumedMessage::offset, 1L);
                 consumer.commitSync();
             }
+assertReceivesOnlyNewMessage(client, replies, replies.name());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.stream.Stream;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.AdoptProducerCommand;
 import io.mq.core.command.ExpireProducersCommand;
@@ -56,7 +57,17 @@ public final class ProducerStates implements StatePart {
         return sequences.contains(new ProducerSequences.Key(producerId, partition));
     }
 
-    /** Returns the number of (producer, partition) pairs that have sequence state. */
+    /** Returns whether any partition has sequence state for the producer. */
+public boolean hasSequences(long producerId) {
+return sequences.hasProducer(producerId);
+}
+
+/** Returns the producers that have sequence state in a topic. The stream may contain duplicates. */
+public Stream<Long> producersOf(int topicId) {
+return sequences.producersOf(topicId);
+}
+
+/** Returns the number of (producer, partition) pairs that have sequence state. */
     public int sequencesSize() {
         return sequences.size();
     }

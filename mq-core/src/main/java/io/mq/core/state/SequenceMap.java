@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import java.util.stream.Stream;
 import io.mq.core.message.PartitionId;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,18 +17,18 @@ import java.util.function.Consumer;
  * The sequence state for each producer and partition. Secondary indexes allow a producer or a topic to be removed
  * without a full scan, which would stall active producers.
  *
- * <p>Any thread may call {@link #find}, {@link #contains} and {@link #size}. All other methods are for the single
- * thread that modifies the map.
+ * <p>Any thread may call {@link #find}, {@link #contains}, {@link #hasProducer}, {@link #producersOf} and
+ * {@link #size}. All other methods are for the single thread that modifies the map.
  */
 final class SequenceMap {
 
     private final Map<ProducerSequences.Key, ProducerSequences> byKey = new ConcurrentHashMap<>();
 
     /** An index of each producer's partitions, in sorted order. Invariant: no set is empty. */
-    private final Map<Long, NavigableSet<PartitionId>> byProducer = new HashMap<>();
+    private final Map<Long, NavigableSet<PartitionId>> byProducer = new ConcurrentHashMap<>();
 
     /** An index of the keys by topic id. Invariant: no set is empty. */
-    private final Map<Integer, Set<ProducerSequences.Key>> byTopic = new HashMap<>();
+    private final Map<Integer, Set<ProducerSequences.Key>> byTopic = new ConcurrentHashMap<>();
 
     /** Returns the sequence state for a key, or {@link ProducerSequences#NONE} if there is none. */
     ProducerSequences find(ProducerSequences.Key key) {
@@ -38,7 +39,15 @@ final class SequenceMap {
         return byKey.containsKey(key);
     }
 
-    int size() {
+    boolean hasProducer(long producerId) {
+return byProducer.containsKey(producerId);
+}
+
+Stream<Long> producersOf(int topicId) {
+return byTopic.getOrDefault(topicId, Set.of()).stream().map(ProducerSequences.Key::producerId);
+}
+
+int size() {
         return byKey.size();
     }
 
@@ -67,7 +76,7 @@ final class SequenceMap {
     void put(ProducerSequences.Key key, ProducerSequences sequences) {
         if (byKey.put(key, sequences) == null) {
             byProducer.computeIfAbsent(key.producerId(), id -> new TreeSet<>()).add(key.partition());
-            byTopic.computeIfAbsent(key.partition().topicId(), id -> new HashSet<>())
+            byTopic.computeIfAbsent(key.partition().topicId(), id -> ConcurrentHashMap.newKeySet(1))
                     .add(key);
         }
     }

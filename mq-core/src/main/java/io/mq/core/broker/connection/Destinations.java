@@ -1,5 +1,9 @@
 package io.mq.core.broker.connection;
 
+import io.mq.core.command.ExpireProducersCommand;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
@@ -157,8 +161,24 @@ public final class Destinations {
     }
 
     private CompletableFuture<Void> deleteTopic(String name) {
-        return shards.catalog().state().catalog().find(name).isEmpty() ? done() : topics.delete(name).thenAccept(deleted -> {});
-    }
+        Optional<Topic> topic = shards.catalog().state().catalog().find(name);
+if (topic.isEmpty()) {
+return done();
+}
+List<Long> producers = shards.all().stream().flatMap(shard -> shard.state().producers().producersOf(topic.get().id())).distinct().toList();
+return topics.delete(name).thenCompose(deleted -> caughtUpIfSharded())
+.thenCompose(upToDate -> CompletableFuture.allOf(producers.stream().flatMap(this::expireIfUnused).toArray(CompletableFuture[]::new)));
+}
+
+/** Producers are normally kept for days, so one for each reply queue would exhaust their limit. */
+private Stream<CompletableFuture<?>> expireIfUnused(long producer) {
+if (shards.all().stream().anyMatch(shard -> shard.state().producers().hasSequences(producer))) {
+return Stream.empty();
+}
+return shards.all().stream().flatMap(shard -> shard.state().producers().find(producer).stream()
+.map(known -> new ExpireProducersCommand(List.of(producer), Instant.ofEpochMilli(known.lastUsedMillis() + 1)))
+.map(shard.journal()::submit));
+}
 
     private CompletableFuture<Void> deleteGroup(String group) {
         Shard catalog = shards.catalog();
