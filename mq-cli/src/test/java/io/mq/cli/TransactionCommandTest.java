@@ -8,7 +8,8 @@ class TransactionCommandTest extends WithRecordingNode {
 
     @Test
     void listSaysWhenItIsIncomplete() {
-        responder = request -> "{\"total\": 300, \"transactions\": [{\"xid\": \"1:0a:0b\", \"topics\": [\"a\", \"b\"]}]}";
+        responder =
+                request -> "{\"total\": 300, \"transactions\": [{\"xid\": \"1:0a:0b\", \"topics\": [\"a\", \"b\"]}]}";
 
         TestShell.Result result = mq.run("transaction list");
 
@@ -23,6 +24,8 @@ class TransactionCommandTest extends WithRecordingNode {
         mq.run("transaction rollback -- -7:0a:0b").ok();
 
         assertThat(mq.run("transaction commit x").failed(1)).contains("already rolled back");
-        assertThat(requests).containsExactly("POST /api/v1/transactions/-7%3A0a%3A0b/rollback", "POST /api/v1/transactions/x/commit");
+        assertThat(requests)
+                .containsExactly(
+                        "POST /api/v1/transactions/-7%3A0a%3A0b/rollback", "POST /api/v1/transactions/x/commit");
     }
 }

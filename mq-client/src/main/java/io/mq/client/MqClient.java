@@ -3,35 +3,25 @@ package io.mq.client;
 import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.NameResolver;
 import io.grpc.NameResolverRegistry;
 import io.mq.client.internal.connection.AddressOrder;
 import io.mq.client.internal.connection.AuthCredentials;
 import io.mq.client.internal.connection.Callbacks;
-import io.mq.client.internal.connection.Channels;
-import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.CredentialsAdapter;
-import io.mq.client.internal.connection.LeaderWatch;
-import io.mq.client.internal.connection.ResolverAdapter;
-import io.mq.client.internal.connection.Routes;
 import io.mq.client.internal.connection.ServerAddress;
 import io.mq.client.internal.connection.TlsFiles;
-import io.mq.client.internal.support.Errors;
-import io.mq.client.internal.tracing.Tracing;
-import io.mq.shaded.io.grpc.CallOptions;
-import io.mq.shaded.io.grpc.ManagedChannel;
-import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.mq.shaded.io.netty.channel.ChannelOption;
-import io.mq.shaded.io.netty.channel.WriteBufferWaterMark;
-import io.grpc.NameResolver;
 import io.mq.client.internal.connection.Transport;
 import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.tracing.Tracing;
 import io.mq.client.internal.transaction.ResourceManager;
 import io.mq.client.internal.transaction.Transactions;
+import io.mq.shaded.io.grpc.CallOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -39,11 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 
 /**
  * The entry point of the Java client. It owns the connections to mq, and creates producers, consumers, workers and the
@@ -465,7 +451,11 @@ public final class MqClient implements AutoCloseable {
                     channelCredentials,
                     new Callbacks(callbackExecutor, executor, threadFactory),
                     this::callOptions,
-                    deadline, keepAliveTime, keepAliveTimeout, frameBytesMax, flowControlBytes);
+                    deadline,
+                    keepAliveTime,
+                    keepAliveTimeout,
+                    frameBytesMax,
+                    flowControlBytes);
         }
 
         private static NameResolver.Factory resolvers(String scheme, AddressOrder order) {

@@ -49,9 +49,12 @@ public final class MqXaResource implements XAResource {
     @Override
     public synchronized void start(Xid xid, int flags) throws XAException {
         BranchId id = BranchId.of(xid);
-        requireFlags(flags == TMNOFLAGS || flags == TMJOIN || flags == TMRESUME, flags, "TMNOFLAGS, TMJOIN or TMRESUME");
+        requireFlags(
+                flags == TMNOFLAGS || flags == TMJOIN || flags == TMRESUME, flags, "TMNOFLAGS, TMJOIN or TMRESUME");
         if (active != null) {
-            throw XaErrors.of(XAException.XAER_PROTO, "the resource is associated with branch " + active.id() + "; call end first");
+            throw XaErrors.of(
+                    XAException.XAER_PROTO,
+                    "the resource is associated with branch " + active.id() + "; call end first");
         }
         XaBranch branch = switch (flags) {
             case TMRESUME -> takeSuspended(id);
@@ -66,7 +69,8 @@ public final class MqXaResource implements XAResource {
     @Override
     public synchronized void end(Xid xid, int flags) throws XAException {
         BranchId id = BranchId.of(xid);
-        requireFlags(flags == TMSUCCESS || flags == TMFAIL || flags == TMSUSPEND, flags, "TMSUCCESS, TMFAIL or TMSUSPEND");
+        requireFlags(
+                flags == TMSUCCESS || flags == TMFAIL || flags == TMSUSPEND, flags, "TMSUCCESS, TMFAIL or TMSUSPEND");
         XaBranch branch = active;
         if (branch != null && branch.id().equals(id)) {
             branch.dissociate();
@@ -154,7 +158,8 @@ public final class MqXaResource implements XAResource {
     @Override
     public boolean setTransactionTimeout(int seconds) throws XAException {
         if (seconds < 0) {
-            throw XaErrors.of(XAException.XAER_INVAL, "the timeout is %d seconds, expected 0 or more".formatted(seconds));
+            throw XaErrors.of(
+                    XAException.XAER_INVAL, "the timeout is %d seconds, expected 0 or more".formatted(seconds));
         }
         timeout = seconds == 0 ? Transactions.DEFAULT_TIMEOUT : Duration.ofSeconds(seconds);
         return true;

@@ -62,7 +62,8 @@ public final class QueueAdmin {
      * page may be empty even though more pages follow.
      */
     public CompletableFuture<Page<QueuedMessage>> search(DeliveryState state, String text, String pageToken) {
-        return page(ListQueuedMessagesRequest.newBuilder().setState(state.toProto()).setSearch(text), pageToken);
+        return page(
+                ListQueuedMessagesRequest.newBuilder().setState(state.toProto()).setSearch(text), pageToken);
     }
 
     /**
@@ -73,11 +74,18 @@ public final class QueueAdmin {
      * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
      */
     public CompletableFuture<Page<QueuedMessage>> browse(String selector, String pageToken) {
-        return page(ListQueuedMessagesRequest.newBuilder().setState(DeliveryState.READY.toProto()).setSelector(selector), pageToken);
+        return page(
+                ListQueuedMessagesRequest.newBuilder()
+                        .setState(DeliveryState.READY.toProto())
+                        .setSelector(selector),
+                pageToken);
     }
 
     private CompletableFuture<Page<QueuedMessage>> page(ListQueuedMessagesRequest.Builder query, String pageToken) {
-        ListQueuedMessagesRequest request = query.setTopic(topic).setConsumerGroup(group).setPageToken(pageToken).build();
+        ListQueuedMessagesRequest request = query.setTopic(topic)
+                .setConsumerGroup(group)
+                .setPageToken(pageToken)
+                .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListQueuedMessagesMethod(), request)
                 .thenApply(response -> Page.of(
                         response.getMessagesList().stream()

@@ -46,7 +46,8 @@ public final class QueueReceiver implements AutoCloseable {
     }
 
     /** Opens a receiver, which stays in {@code running} until it has ended. */
-    static QueueReceiver open(ReceiverConfig config, Connection connection, Tracing tracing, Set<QueueReceiver> running) {
+    static QueueReceiver open(
+            ReceiverConfig config, Connection connection, Tracing tracing, Set<QueueReceiver> running) {
         QueueReceiver receiver = new QueueReceiver(config, connection, tracing);
         try {
             Waiting.on(receiver.session.open(), connection.deadline().multipliedBy(2), "open the first stream");
@@ -55,7 +56,8 @@ public final class QueueReceiver implements AutoCloseable {
             throw e;
         }
         running.add(receiver);
-        CompletableFuture<Void> unused = receiver.session.end().whenComplete((nothing, failure) -> running.remove(receiver));
+        CompletableFuture<Void> unused =
+                receiver.session.end().whenComplete((nothing, failure) -> running.remove(receiver));
         return receiver;
     }
 
@@ -115,7 +117,8 @@ public final class QueueReceiver implements AutoCloseable {
      */
     public void ack(Collection<LeasedMessage> messages) {
         connection.loop().requireOtherThread("ack");
-        Waiting.uninterruptibly(session.ack(leases(messages)), connection.deadline().multipliedBy(3), "ack");
+        Waiting.uninterruptibly(
+                session.ack(leases(messages)), connection.deadline().multipliedBy(3), "ack");
     }
 
     /** Like {@link #ack}, but returns immediately. The future stays incomplete while the receiver is reconnecting. */
@@ -165,9 +168,11 @@ public final class QueueReceiver implements AutoCloseable {
     /** Closes the receivers concurrently, and nacks their unsettled messages. */
     static void closeAll(List<QueueReceiver> receivers) {
         if (!receivers.isEmpty()) {
-            receivers.get(0).await(CompletableFuture.allOf(receivers.stream()
-                    .map(receiver -> receiver.session.closeAndNack())
-                    .toArray(CompletableFuture[]::new)));
+            receivers
+                    .get(0)
+                    .await(CompletableFuture.allOf(receivers.stream()
+                            .map(receiver -> receiver.session.closeAndNack())
+                            .toArray(CompletableFuture[]::new)));
             receivers.forEach(receiver -> receiver.session.abort(Errors.closed("the client")));
         }
     }
@@ -179,7 +184,10 @@ public final class QueueReceiver implements AutoCloseable {
         try {
             Waiting.uninterruptibly(closed, connection.deadline(), "close");
         } catch (MqException e) {
-            LOG.log(Level.DEBUG, "The server did not confirm the close, so messages may stay leased until they expire", e);
+            LOG.log(
+                    Level.DEBUG,
+                    "The server did not confirm the close, so messages may stay leased until they expire",
+                    e);
         }
     }
 }

@@ -39,7 +39,8 @@ public final class QueueWorker implements AutoCloseable {
 
     static QueueWorker open(WorkerConfig config, QueueListener listener, Connection connection, Tracing tracing) {
         Tracing.WorkerListeners listeners = tracing.wrap(config, Objects.requireNonNull(listener, "listener"));
-        ListenerSession session = new ListenerSession(config, listeners.messages(), listeners.settlements(), connection);
+        ListenerSession session =
+                new ListenerSession(config, listeners.messages(), listeners.settlements(), connection);
         try {
             Waiting.on(session.open(), connection.deadline().multipliedBy(2), "open the first stream");
         } catch (MqException e) {

@@ -122,7 +122,17 @@ public record ReceiverConfig(
          * @throws IllegalArgumentException if a value is out of range
          */
         public ReceiverConfig build() {
-            return new ReceiverConfig(group, topic, consumerId, start, prefetch, prefetchBytes, lease, selector, priorityOrder, redeliveryDelay);
+            return new ReceiverConfig(
+                    group,
+                    topic,
+                    consumerId,
+                    start,
+                    prefetch,
+                    prefetchBytes,
+                    lease,
+                    selector,
+                    priorityOrder,
+                    redeliveryDelay);
         }
     }
 }

@@ -50,12 +50,16 @@ public final class Transaction implements AutoCloseable {
 
     /** Adds a message that is appended to the topic at the given time, up to 366 days ahead. */
     public void schedule(String topic, Message message, Instant at) {
-        pending.send("schedule", entry(topic, message).setDeliverAt(Times.toProto(at)).build(), message.record());
+        pending.send(
+                "schedule",
+                entry(topic, message).setDeliverAt(Times.toProto(at)).build(),
+                message.record());
     }
 
     /** Adds a message that is appended to the topic after a delay, which starts with the commit or XA prepare. */
     public void schedule(String topic, Message message, Duration delay) {
-        pending.send("schedule", entry(topic, message).setDelay(Times.toProto(delay)).build(), message.record());
+        pending.send(
+                "schedule", entry(topic, message).setDelay(Times.toProto(delay)).build(), message.record());
     }
 
     private static TransactionPublish.Builder entry(String topic, Message message) {
@@ -109,7 +113,7 @@ public final class Transaction implements AutoCloseable {
 
     /**
      * Returns whether the transaction has committed. If {@link #commit} left that unknown, this asks the server, which
-     * also ensures that it cannot commit later. Call it before the server forgets idle producers.
+     * also ensures that it cannot commit later. Call it within {@code mq.producers.expiration}.
      *
      * @throws MqException {@code OUTCOME_UNKNOWN} if the server is still unreachable
      * @throws IllegalStateException if the transaction is still open
@@ -127,7 +131,8 @@ public final class Transaction implements AutoCloseable {
     public void rollback() {
         requireLocal();
         if (!pending.tryRollBack()) {
-            throw new IllegalStateException("the transaction has committed or is committing, so it cannot be rolled back");
+            throw new IllegalStateException(
+                    "the transaction has committed or is committing, so it cannot be rolled back");
         }
     }
 

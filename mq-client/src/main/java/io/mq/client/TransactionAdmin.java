@@ -1,12 +1,12 @@
 package io.mq.client;
 
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.proto.DecideTransactionRequest;
 import io.mq.proto.DecideTransactionRequest.Decision;
 import io.mq.proto.ForgetTransactionRequest;
 import io.mq.proto.ListTransactionsRequest;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,9 +29,16 @@ public final class TransactionAdmin {
      * @param pageToken the {@link Page#nextToken} of the previous page, or an empty string for the first page
      */
     public CompletableFuture<Page<TransactionInfo>> list(String pageToken) {
-        ListTransactionsRequest request = ListTransactionsRequest.newBuilder().setAllUsers(true).setPageToken(pageToken).build();
+        ListTransactionsRequest request = ListTransactionsRequest.newBuilder()
+                .setAllUsers(true)
+                .setPageToken(pageToken)
+                .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getListTransactionsMethod(), request)
-                .thenApply(response -> Page.of(response.getTransactionsList().stream().map(TransactionInfo::of).toList(), response.getNextPageToken()));
+                .thenApply(response -> Page.of(
+                        response.getTransactionsList().stream()
+                                .map(TransactionInfo::of)
+                                .toList(),
+                        response.getNextPageToken()));
     }
 
     /**
@@ -50,14 +57,20 @@ public final class TransactionAdmin {
     }
 
     private CompletableFuture<TransactionInfo.State> force(String xid, Decision decision) {
-        DecideTransactionRequest request = DecideTransactionRequest.newBuilder().setXid(xid).setDecision(decision).setForce(true).build();
+        DecideTransactionRequest request = DecideTransactionRequest.newBuilder()
+                .setXid(xid)
+                .setDecision(decision)
+                .setForce(true)
+                .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDecideTransactionMethod(), request)
                 .thenApply(response -> TransactionInfo.State.of(response.getState()));
     }
 
     /** Removes the record of a forced outcome. Fails with {@code TRANSACTION_UNDECIDED} for a prepared transaction. */
     public CompletableFuture<Void> forget(String xid) {
-        ForgetTransactionRequest request = ForgetTransactionRequest.newBuilder().setXid(xid).build();
-        return Unary.call(connection, MessageQueueServiceGrpc.getForgetTransactionMethod(), request).thenApply(response -> null);
+        ForgetTransactionRequest request =
+                ForgetTransactionRequest.newBuilder().setXid(xid).build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getForgetTransactionMethod(), request)
+                .thenApply(response -> null);
     }
 }

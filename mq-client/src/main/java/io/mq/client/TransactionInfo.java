@@ -17,7 +17,14 @@ import java.util.List;
  * @param topics the first ten topics in which it publishes or acks
  */
 public record TransactionInfo(
-        String xid, State state, String owner, Instant preparedAt, long messages, long acks, long bytes, List<String> topics) {
+        String xid,
+        State state,
+        String owner,
+        Instant preparedAt,
+        long messages,
+        long acks,
+        long bytes,
+        List<String> topics) {
 
     /** The state of a transaction on the server. */
     public enum State {
@@ -47,7 +54,14 @@ public record TransactionInfo(
     }
 
     static TransactionInfo of(TransactionDescription proto) {
-        return new TransactionInfo(proto.getXid(), State.of(proto.getState()), proto.getOwner(), Times.of(proto.getPreparedAt()),
-                proto.getMessages(), proto.getAcks(), proto.getBytes(), List.copyOf(proto.getTopicsList()));
+        return new TransactionInfo(
+                proto.getXid(),
+                State.of(proto.getState()),
+                proto.getOwner(),
+                Times.of(proto.getPreparedAt()),
+                proto.getMessages(),
+                proto.getAcks(),
+                proto.getBytes(),
+                List.copyOf(proto.getTopicsList()));
     }
 }

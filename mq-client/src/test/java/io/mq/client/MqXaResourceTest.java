@@ -1,36 +1,28 @@
 package io.mq.client;
 
+import static javax.transaction.xa.XAResource.TMENDRSCAN;
+import static javax.transaction.xa.XAResource.TMFAIL;
+import static javax.transaction.xa.XAResource.TMJOIN;
+import static javax.transaction.xa.XAResource.TMNOFLAGS;
+import static javax.transaction.xa.XAResource.TMRESUME;
+import static javax.transaction.xa.XAResource.TMSTARTRSCAN;
+import static javax.transaction.xa.XAResource.TMSUCCESS;
+import static javax.transaction.xa.XAResource.TMSUSPEND;
+import static javax.transaction.xa.XAResource.XA_OK;
+import static javax.transaction.xa.XAResource.XA_RDONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
+import io.mq.client.internal.transaction.BranchId;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static javax.transaction.xa.XAResource.TMNOFLAGS;
-import static javax.transaction.xa.XAResource.TMJOIN;
-import static javax.transaction.xa.XAResource.TMRESUME;
-import static javax.transaction.xa.XAResource.TMSUSPEND;
-import static javax.transaction.xa.XAResource.TMSUCCESS;
-import static javax.transaction.xa.XAResource.TMFAIL;
-import static javax.transaction.xa.XAResource.TMSTARTRSCAN;
-import static javax.transaction.xa.XAResource.TMENDRSCAN;
-import static javax.transaction.xa.XAResource.XA_OK;
-import static javax.transaction.xa.XAResource.XA_RDONLY;
-import io.mq.client.internal.transaction.BranchId;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.Xid;
 
 class MqXaResourceTest extends WithRealBroker {
 
@@ -132,7 +124,9 @@ class MqXaResourceTest extends WithRealBroker {
         assertCode(XAException.XA_HEURRB, () -> xa.commit(TWO, false));
 
         xa.forget(ONE);
-        assertThat(operator.list("").join().items()).extracting(TransactionInfo::xid).containsExactly(TWO.toString());
+        assertThat(operator.list("").join().items())
+                .extracting(TransactionInfo::xid)
+                .containsExactly(TWO.toString());
         operator.forget(TWO.toString()).join();
         assertThat(xa.recover(TMSTARTRSCAN)).isEmpty();
     }
@@ -142,7 +136,8 @@ class MqXaResourceTest extends WithRealBroker {
     void outageLeavesNothingInDoubt() throws Exception {
         prepare(xa, ONE);
         try (Relay relay = new Relay(broker.port());
-                MqClient other = relay.builder().deadline(Duration.ofMillis(250)).build()) {
+                MqClient other =
+                        relay.builder().deadline(Duration.ofMillis(250)).build()) {
             MqXaResource cutOff = other.xaResource();
             cutOff.recover(TMSTARTRSCAN);
             relay.dropResponses();
@@ -179,6 +174,11 @@ class MqXaResourceTest extends WithRealBroker {
     }
 
     private static void assertCode(int code, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(XAException.class, failure -> assertThat(failure.errorCode).as(failure.getMessage()).isEqualTo(code));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        XAException.class,
+                        failure -> assertThat(failure.errorCode)
+                                .as(failure.getMessage())
+                                .isEqualTo(code));
     }
 }

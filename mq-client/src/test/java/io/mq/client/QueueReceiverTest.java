@@ -5,14 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +60,8 @@ class QueueReceiverTest extends WithRealBroker {
             receiver.redeliver(List.of(next(receiver), next(receiver)));
         }
 
-        assertThat(remaining(receiver)).containsExactly(key + "a#3", key + "b#3", key + "c#1", key + "d#1", key + "e#1");
+        assertThat(remaining(receiver))
+                .containsExactly(key + "a#3", key + "b#3", key + "c#1", key + "d#1", key + "e#1");
     }
 
     @Test
@@ -116,11 +111,13 @@ class QueueReceiverTest extends WithRealBroker {
     }
 
     @Test
+    @Tag("slow")
     void polledMessageIsRenewedAndCanBeAckedAfterAReconnect() throws IOException {
         publish("a");
         try (Relay relay = new Relay(broker.port());
                 MqClient other = relay.client()) {
-            QueueReceiver receiver = other.receiver(receiving().prefetch(0).lease(Duration.ofSeconds(2)).build());
+            QueueReceiver receiver = other.receiver(
+                    receiving().prefetch(0).lease(Duration.ofSeconds(6)).build());
             LeasedMessage message = next(receiver);
             var until = explain(0).until();
             eventually(() -> assertThat(explain(0).until()).isPresent().isNotEqualTo(until));
@@ -136,13 +133,18 @@ class QueueReceiverTest extends WithRealBroker {
 
     @Test
     void selectorsApplyToReceivingAndBrowsing() {
-        List.of("red", "blue", "green").forEach(color -> producer.send(Message.of(color).withHeader("color", color)).join());
+        List.of("red", "blue", "green")
+                .forEach(color -> producer.send(Message.of(color).withHeader("color", color))
+                        .join());
 
-        assertThat(remaining(client.receiver(receiving().selector("jms:color = 'blue'").build()))).containsExactly("blue#1");
+        assertThat(remaining(client.receiver(
+                        receiving().selector("jms:color = 'blue'").build())))
+                .containsExactly("blue#1");
         assertThat(queue.browse("color <> 'red'", "").join().items())
                 .extracting(message -> message.content().payloadText())
                 .containsExactly("green");
-        assertThatThrownBy(() -> client.receiver(receiving().selector("color =").build())).hasMessageContaining("INVALID_ARGUMENT");
+        assertThatThrownBy(() -> client.receiver(receiving().selector("color =").build()))
+                .hasMessageContaining("INVALID_ARGUMENT");
     }
 
     @Test
@@ -150,6 +152,6 @@ class QueueReceiverTest extends WithRealBroker {
         QueueReceiver receiver = client.receiver(receiving().build());
         admin.deleteTopic(TOPIC).join();
 
-        assertThatThrownBy(() -> receiver.poll(HOUR)).hasMessageContaining("NOT_FOUND");
+        assertThatThrownBy(() -> receiver.poll(HOUR)).hasMessageContaining("TOPIC_DELETED");
     }
 }

@@ -9,15 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.FutureTask;
-import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionTest extends WithRealBroker {
 
@@ -83,7 +77,9 @@ class TransactionTest extends WithRealBroker {
 
     @Test
     void sendBeyondTheLimitIsRefusedAndTheRestCommits() {
-        try (MqClient limited = MqClient.forAddress("127.0.0.1", broker.port()).transactionBytesMax(64 << 10).build()) {
+        try (MqClient limited = MqClient.forAddress("127.0.0.1", broker.port())
+                .transactionBytesMax(64 << 10)
+                .build()) {
             Transaction transaction = limited.transaction();
             transaction.send(OUT, Message.of(new byte[65_500]));
 
@@ -116,7 +112,8 @@ class TransactionTest extends WithRealBroker {
     @Test
     void unknownOutcomeCanBeResolvedWhenTheServerIsBack() throws IOException {
         try (Relay relay = new Relay(broker.port());
-                MqClient other = relay.builder().deadline(Duration.ofMillis(250)).build()) {
+                MqClient other =
+                        relay.builder().deadline(Duration.ofMillis(250)).build()) {
             eventually(() -> assertThat(other.admin().describeTopic(OUT)).succeedsWithin(HOUR));
             Transaction transaction = other.transaction();
             transaction.send(OUT, RECEIPT);
@@ -183,7 +180,8 @@ class TransactionTest extends WithRealBroker {
 
     @Test
     void consumerWithAutomaticCommitsIsRefused() {
-        Consumer consumer = client.consumer(ConsumerConfig.group("readers", TOPIC).build());
+        Consumer consumer =
+                client.consumer(ConsumerConfig.group("readers", TOPIC).build());
 
         assertThatThrownBy(() -> transform(consumer, List.of())).hasMessageContaining("manualCommit");
     }

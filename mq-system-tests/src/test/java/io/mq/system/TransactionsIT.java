@@ -99,7 +99,8 @@ class TransactionsIT {
         client.producer(branch.name).send(Message.of("input")).join();
         MqXaResource resource = client.xaResource();
         resource.start(branch, XAResource.TMNOFLAGS);
-        try (QueueReceiver receiver = client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
+        try (QueueReceiver receiver =
+                client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
             Transaction transaction = resource.transaction().orElseThrow();
             transaction.ack(receiver.poll(WAIT).orElseThrow());
             transaction.send(branch.name, Message.of("output"));
@@ -120,7 +121,10 @@ class TransactionsIT {
 
     @Test
     void preparedBranchHoldsItsMessageUntilItCommits() throws XAException {
-        assertThat(client.admin().explain(COMMITTED.name, COMMITTED.name, new MessagePlace(0, 0)).join().state())
+        assertThat(client.admin()
+                        .explain(COMMITTED.name, COMMITTED.name, new MessagePlace(0, 0))
+                        .join()
+                        .state())
                 .isEqualTo(DeliveryState.PREPARED);
 
         client.xaResource().commit(COMMITTED, false);
@@ -146,7 +150,8 @@ class TransactionsIT {
 
         assertOnlyMessage(FORCED, "output");
         assertThat(mq.run("transaction rollback " + xid).failed(1)).contains("already committed");
-        assertThatThrownBy(() -> client.xaResource().rollback(FORCED)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURCOM);
+        assertThatThrownBy(() -> client.xaResource().rollback(FORCED))
+                .hasFieldOrPropertyWithValue("errorCode", XAException.XA_HEURCOM);
         mq.run("transaction forget " + xid).ok();
         assertThat(mq.run("transaction list").ok()).doesNotContain(xid);
     }
@@ -160,11 +165,14 @@ class TransactionsIT {
         }
 
         assertThat(findings.lost()).as("lost").isZero();
-        assertThat(findings.reorderedCount()).as("stored twice, or despite a rollback").isZero();
+        assertThat(findings.reorderedCount())
+                .as("stored twice, or despite a rollback")
+                .isZero();
     }
 
     private void assertOnlyMessage(Branch branch, String payload) {
-        try (QueueReceiver receiver = client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
+        try (QueueReceiver receiver =
+                client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
             assertThat(receiver.poll(WAIT).orElseThrow().payloadText()).isEqualTo(payload);
             assertThat(receiver.poll(Duration.ZERO)).isEmpty();
         }

@@ -19,7 +19,10 @@ public record TransactionCommand(CliInvocation call) {
     private static final Route TRANSACTIONS = Route.of("transactions");
     private static final Set<String> COMMITTED_STATES = Set.of("committed", "heuristic_commit");
 
-    @Command(name = "list", aliases = "ls", description = "List prepared transactions and forced outcomes, oldest first.")
+    @Command(
+            name = "list",
+            aliases = "ls",
+            description = "List prepared transactions and forced outcomes, oldest first.")
     void list() {
         Json listing = call.rest().get(TRANSACTIONS);
         List<Json> rows = listing.objects("transactions");
@@ -28,7 +31,9 @@ public record TransactionCommand(CliInvocation call) {
             if (rows.isEmpty()) {
                 call.shell().printStatus("No transactions are in doubt.");
             } else if (listing.number("total") > rows.size()) {
-                call.shell().printStatus("Showing the oldest %d of %d transactions.".formatted(rows.size(), listing.number("total")));
+                call.shell()
+                        .printStatus("Showing the oldest %d of %d transactions."
+                                .formatted(rows.size(), listing.number("total")));
             }
         });
     }

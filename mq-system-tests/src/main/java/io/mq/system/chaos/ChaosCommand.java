@@ -278,8 +278,8 @@ public final class ChaosCommand implements Callable<Integer> {
             throw bad("--consumers=%s: unknown kind; use log, queue or transactions".formatted(consumers));
         }
         if (!consumers.equals("log") && (groups > 0 || released != null)) {
-            throw bad(
-                    "--groups and --upgrade-from require log groups, so they cannot be combined with --consumers " + consumers);
+            throw bad("--groups and --upgrade-from require log groups, so they cannot be combined with --consumers "
+                    + consumers);
         }
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
@@ -369,8 +369,8 @@ public final class ChaosCommand implements Callable<Integer> {
             }
             if (hasQueueWorkers()) {
                 run.withQueueWorkers();
-} else if (hasTransactions()) {
-run.withTransactions();
+            } else if (hasTransactions()) {
+                run.withTransactions();
             }
             if (groups > 0) {
                 run.withRebalancingGroups(groups);
@@ -429,8 +429,8 @@ run.withTransactions();
                 ChaosRun run = new ChaosRun(own, share, chosenSeed + i, progress).with(settings);
                 if (hasQueueWorkers()) {
                     run.withQueueWorkers();
-} else if (hasTransactions()) {
-run.withTransactions();
+                } else if (hasTransactions()) {
+                    run.withTransactions();
                 }
                 tasks.add((isSecured ? run.secured() : run)::run);
             }

@@ -67,7 +67,8 @@ public final class ClientLoop implements Executor {
     /** @throws IllegalStateException on the event loop, where an operation that waits for the server would deadlock */
     public void requireOtherThread(String operation) {
         if (isCurrent()) {
-            throw new IllegalStateException(operation + " would block the client's event loop; call it from another thread");
+            throw new IllegalStateException(
+                    operation + " would block the client's event loop; call it from another thread");
         }
     }
 

@@ -1,33 +1,22 @@
 package io.mq.client.internal.connection;
 
-import io.grpc.CallCredentials;
 import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.NameResolverRegistry;
+import io.grpc.NameResolver;
 import io.mq.shaded.io.grpc.CallOptions;
 import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.mq.shaded.io.netty.channel.ChannelOption;
 import io.mq.shaded.io.netty.channel.WriteBufferWaterMark;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import io.grpc.NameResolver;
-import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
 
 /** Sets up a client's event loop and gRPC channels, and shuts them down. Thread-safe. */
 public final class Transport {
@@ -97,8 +86,8 @@ public final class Transport {
         AddressOrder order = new AddressOrder();
         // gRPC's default executor for lookups is global, and its threads outlive the client.
         Executor lookups = callbacks.pooled(LOOKUP_THREADS_MAX);
-        Function<String, ManagedChannel> connector = target -> channel(
-                withResolver(NettyChannelBuilder.forTarget(target, security), target, order)
+        Function<String, ManagedChannel> connector =
+                target -> channel(withResolver(NettyChannelBuilder.forTarget(target, security), target, order)
                         .offloadExecutor(lookups));
         try {
             channel = connector.apply(config.target);

@@ -41,7 +41,8 @@ public final class Unary {
      * cached, and goes directly to the leader once that is known. As with a stream, the caller's gRPC context does not
      * apply.
      */
-    public static <Q, A> CompletableFuture<A> callOnLoop(Connection connection, MethodDescriptor<Q, A> method, Q request) {
+    public static <Q, A> CompletableFuture<A> callOnLoop(
+            Connection connection, MethodDescriptor<Q, A> method, Q request) {
         if (connection.isClosed()) {
             return CompletableFuture.failedFuture(Errors.closed("the client"));
         }

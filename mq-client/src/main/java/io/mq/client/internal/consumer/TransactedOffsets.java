@@ -65,7 +65,9 @@ public final class TransactedOffsets {
         lock.run(() -> ranges.forEach((name, range) -> {
             AssignedPartition partition = assignments
                     .find(name)
-                    .filter(current -> !range.hasRepeats && current.committed <= range.from && range.toExclusive <= current.position)
+                    .filter(current -> !range.hasRepeats
+                            && current.committed <= range.from
+                            && range.toExclusive <= current.position)
                     .orElseThrow(() -> Errors.partitionLost(name));
             partition.commitRequested = Math.max(partition.commitRequested, range.toExclusive);
             range.sentUnder = partition;
@@ -95,7 +97,8 @@ public final class TransactedOffsets {
         List<AssignedPartition> ahead = new ArrayList<>();
         lock.run(() -> ranges.forEach((name, range) -> assignments
                 .find(name)
-                .filter(current -> Math.max(current.committed, range.from) < Math.min(current.position, range.toExclusive))
+                .filter(current ->
+                        Math.max(current.committed, range.from) < Math.min(current.position, range.toExclusive))
                 .ifPresent(current -> {
                     if (current.revoked) {
                         // The next owner redelivers. Until then, no transaction may commit past these messages.

@@ -73,7 +73,8 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
     }
 
     public void drain() {
-        call.sendMessage(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
+        call.sendMessage(
+                ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
     }
 
     public void release(TopicPartition partition, long generation) {

@@ -212,7 +212,12 @@ public final class Errors {
     }
 
     public static MqException alreadySettled(Object message) {
-        return clientError(Code.ABORTED, Reasons.LEASE_LOST, message + " is already settled, or its receiver has stopped", false, false);
+        return clientError(
+                Code.ABORTED,
+                Reasons.LEASE_LOST,
+                message + " is already settled, or its receiver has stopped",
+                false,
+                false);
     }
 
     public static MqException transactionTooLarge(String limit) {
@@ -235,12 +240,14 @@ public final class Errors {
     }
 
     public static MqException rolledBack(String why) {
-        return clientError(Code.ABORTED, Reasons.TRANSACTION_ROLLED_BACK, "the transaction was rolled back " + why, true, false);
+        return clientError(
+                Code.ABORTED, Reasons.TRANSACTION_ROLLED_BACK, "the transaction was rolled back " + why, true, false);
     }
 
     public static MqException transactionUnconfirmed(MqException last) {
-        return unconfirmed("the transaction may or may not have taken effect; the last attempt to find out failed with: "
-                + last.getMessage());
+        return unconfirmed(
+                "the transaction may or may not have taken effect; the last attempt to find out failed with: "
+                        + last.getMessage());
     }
 
     public static MqException corrupt(TopicPartition partition, String damage) {

@@ -67,7 +67,8 @@ final class WorkerSpans {
     static void received(Tracer tracer, String group, LeasedMessage message) {
         SpanBuilder span = Conventions.span(tracer, "receive", "poll", message.topic());
         SpanContext creation = TraceHeaders.read(message.headers()::get);
-        start(creation.isValid() ? span.addLink(creation) : span, group, message).end();
+        start(creation.isValid() ? span.addLink(creation) : span, group, message)
+                .end();
     }
 
     private Span start(SpanBuilder span, LeasedMessage message) {

@@ -18,12 +18,17 @@ public record BranchId(int format, String globalHex, String branchHex) implement
         if (xid == null || xid.getFormatId() == NULL_FORMAT) {
             throw XaErrors.of(XAException.XAER_INVAL, "the Xid is null");
         }
-        return new BranchId(xid.getFormatId(), hex(xid.getGlobalTransactionId(), MAXGTRIDSIZE), hex(xid.getBranchQualifier(), MAXBQUALSIZE));
+        return new BranchId(
+                xid.getFormatId(),
+                hex(xid.getGlobalTransactionId(), MAXGTRIDSIZE),
+                hex(xid.getBranchQualifier(), MAXBQUALSIZE));
     }
 
     private static String hex(byte[] part, int bytesMax) throws XAException {
         if (part != null && part.length > bytesMax) {
-            throw XaErrors.of(XAException.XAER_INVAL, "a part of the Xid has %d bytes, expected at most %d".formatted(part.length, bytesMax));
+            throw XaErrors.of(
+                    XAException.XAER_INVAL,
+                    "a part of the Xid has %d bytes, expected at most %d".formatted(part.length, bytesMax));
         }
         return part == null ? "" : HEX.formatHex(part);
     }

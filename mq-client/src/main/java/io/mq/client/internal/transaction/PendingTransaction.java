@@ -1,6 +1,5 @@
 package io.mq.client.internal.transaction;
 
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.batch.Record;
 import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
@@ -15,6 +14,7 @@ import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionId;
 import io.mq.proto.TransactionPublish;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,7 +57,11 @@ public final class PendingTransaction {
      * redelivered messages to this transaction.
      */
     synchronized void expireAfter(Duration timeout) {
-        timer = shared.connection.loop().after(timeout, () -> shared.timeouts.execute(() -> failIf(State.OPEN, Errors.transactionTimeout(timeout))));
+        timer = shared.connection
+                .loop()
+                .after(
+                        timeout,
+                        () -> shared.timeouts.execute(() -> failIf(State.OPEN, Errors.transactionTimeout(timeout))));
     }
 
     /** @param entry the topic, partition and due time */
@@ -85,7 +89,8 @@ public final class PendingTransaction {
         buffer.ack(lease);
     }
 
-    public synchronized void addOffsets(Consumer consumer, Supplier<TransactedOffsets> empty, Iterable<ConsumedMessage> messages) {
+    public synchronized void addOffsets(
+            Consumer consumer, Supplier<TransactedOffsets> empty, Iterable<ConsumedMessage> messages) {
         if (state == State.OPEN || state == State.FAILED) {
             TransactedOffsets ofConsumer = offsets.computeIfAbsent(consumer, key -> empty.get());
             messages.forEach(message -> ofConsumer.add(message.topicPartition(), message.offset()));
@@ -104,21 +109,27 @@ public final class PendingTransaction {
     }
 
     public void commit() {
-        submit("commit", request -> shared.calls.submit(
-                MessageQueueServiceGrpc.getTransactMethod(), id -> request.setId(id).build(), id -> unresolved = id));
+        submit(
+                "commit",
+                request -> shared.calls.submit(
+                        MessageQueueServiceGrpc.getTransactMethod(),
+                        id -> request.setId(id).build(),
+                        id -> unresolved = id));
     }
 
     /** Returns false if the transaction is empty, so that nothing was prepared. */
     boolean prepare(String xid) {
-        return submit("prepare", request -> shared.calls.submit(
-                MessageQueueServiceGrpc.getPrepareTransactionMethod(),
-                id -> PrepareTransactionRequest.newBuilder()
-                        .setId(id)
-                        .setXid(xid)
-                        .addAllPublishes(request.getPublishesList())
-                        .addAllAcks(request.getAcksList())
-                        .build(),
-                id -> unresolved = id));
+        return submit(
+                "prepare",
+                request -> shared.calls.submit(
+                        MessageQueueServiceGrpc.getPrepareTransactionMethod(),
+                        id -> PrepareTransactionRequest.newBuilder()
+                                .setId(id)
+                                .setXid(xid)
+                                .addAllPublishes(request.getPublishesList())
+                                .addAllAcks(request.getAcksList())
+                                .build(),
+                        id -> unresolved = id));
     }
 
     private boolean submit(String operation, java.util.function.Consumer<TransactRequest.Builder> call) {

@@ -1,6 +1,5 @@
 package io.mq.client.internal.transaction;
 
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.client.MqException;
 import io.mq.client.MqXaResource;
 import io.mq.client.internal.support.Reasons;
@@ -10,6 +9,7 @@ import io.mq.proto.ForgetTransactionRequest;
 import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.ListTransactionsResponse;
 import io.mq.proto.TransactionState;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -105,7 +105,11 @@ public final class ResourceManager {
             } catch (XAException e) {
                 if (e.errorCode != XAException.XA_RETRY) {
                     Level level = e.errorCode == XAException.XAER_NOTA ? Level.DEBUG : Level.WARNING;
-                    LOG.log(level, "Branch {0} may be in doubt; check ''mq transaction list'': {1}", id, e.getMessage());
+                    LOG.log(
+                            level,
+                            "Branch {0} may be in doubt; check ''mq transaction list'': {1}",
+                            id,
+                            e.getMessage());
                     return;
                 }
             }
@@ -129,7 +133,8 @@ public final class ResourceManager {
     public void commitPrepared(BranchId id) throws XAException {
         XaBranch branch = branches.get(id);
         if (branch != null && !branch.isSubmitted()) {
-            throw XaErrors.of(XAException.XAER_PROTO, "branch " + id + " is not prepared; prepare it or commit it in one phase");
+            throw XaErrors.of(
+                    XAException.XAER_PROTO, "branch " + id + " is not prepared; prepare it or commit it in one phase");
         }
         decide(id, Decision.COMMIT);
     }
@@ -149,11 +154,14 @@ public final class ResourceManager {
 
     private void decide(BranchId id, Decision decision) throws XAException {
         XaBranch branch = branches.get(id);
-        DecideTransactionRequest.Builder request = DecideTransactionRequest.newBuilder().setXid(id.toString()).setDecision(decision);
+        DecideTransactionRequest.Builder request =
+                DecideTransactionRequest.newBuilder().setXid(id.toString()).setDecision(decision);
         if (branch != null && decision == Decision.ROLLBACK) {
             branch.work().unresolved().ifPresent(request::setPrepareId);
         }
-        TransactionState wanted = decision == Decision.COMMIT ? TransactionState.TRANSACTION_COMMITTED : TransactionState.TRANSACTION_ROLLED_BACK;
+        TransactionState wanted = decision == Decision.COMMIT
+                ? TransactionState.TRANSACTION_COMMITTED
+                : TransactionState.TRANSACTION_ROLLED_BACK;
         Sent sent = new Sent(id, decision);
         TransactionState outcome;
         try {
@@ -171,20 +179,23 @@ public final class ResourceManager {
         }
         unconfirmed.remove(sent);
         branches.remove(id);
-        boolean isCommitted = outcome == TransactionState.TRANSACTION_COMMITTED || outcome == TransactionState.TRANSACTION_HEURISTIC_COMMIT;
+        boolean isCommitted = outcome == TransactionState.TRANSACTION_COMMITTED
+                || outcome == TransactionState.TRANSACTION_HEURISTIC_COMMIT;
         if (branch != null && !isCommitted) {
             branch.work().rolledBackOnServer();
         }
         if (outcome != wanted) {
             throw XaErrors.of(
                     isCommitted ? XAException.XA_HEURCOM : XAException.XA_HEURRB,
-                    "branch %s was %s by an operator or another client".formatted(id, isCommitted ? "committed" : "rolled back"));
+                    "branch %s was %s by an operator or another client"
+                            .formatted(id, isCommitted ? "committed" : "rolled back"));
         }
     }
 
     private TransactionState send(Sent sent, DecideTransactionRequest request) {
         try {
-            return calls.call(MessageQueueServiceGrpc.getDecideTransactionMethod(), request).getState();
+            return calls.call(MessageQueueServiceGrpc.getDecideTransactionMethod(), request)
+                    .getState();
         } catch (MqException e) {
             if (e.isOutcomeUnknown()) {
                 unconfirmed.add(sent);
@@ -194,7 +205,8 @@ public final class ResourceManager {
     }
 
     public void forget(BranchId id) throws XAException {
-        ForgetTransactionRequest request = ForgetTransactionRequest.newBuilder().setXid(id.toString()).build();
+        ForgetTransactionRequest request =
+                ForgetTransactionRequest.newBuilder().setXid(id.toString()).build();
         try {
             calls.retrying(() -> calls.call(MessageQueueServiceGrpc.getForgetTransactionMethod(), request));
         } catch (MqException e) {
@@ -211,8 +223,10 @@ public final class ResourceManager {
         List<Xid> found = new ArrayList<>();
         String token = "";
         do {
-            ListTransactionsResponse page = awaitPage(ListTransactionsRequest.newBuilder().setPageToken(token).build());
-            page.getTransactionsList().forEach(listed -> BranchId.parse(listed.getXid()).ifPresent(found::add));
+            ListTransactionsResponse page = awaitPage(
+                    ListTransactionsRequest.newBuilder().setPageToken(token).build());
+            page.getTransactionsList()
+                    .forEach(listed -> BranchId.parse(listed.getXid()).ifPresent(found::add));
             token = page.getNextPageToken();
         } while (!token.isEmpty());
         return found.toArray(Xid[]::new);

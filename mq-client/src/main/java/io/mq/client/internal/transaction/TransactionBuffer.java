@@ -68,7 +68,8 @@ final class TransactionBuffer {
     }
 
     private static io.mq.proto.Record toProto(Record record) {
-        var proto = io.mq.proto.Record.newBuilder().setPayload(ByteString.copyFrom(record.payload().duplicate()));
+        var proto = io.mq.proto.Record.newBuilder()
+                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
         record.key().ifPresent(key -> proto.setKey(ByteString.copyFrom(key.duplicate())));
         record.headers().forEach(header -> proto.putHeaders(header.name(), header.value()));
         return proto.build();

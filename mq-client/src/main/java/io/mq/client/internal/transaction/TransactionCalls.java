@@ -1,6 +1,5 @@
 package io.mq.client.internal.transaction;
 
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
@@ -12,6 +11,7 @@ import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.TransactionId;
 import io.mq.proto.TransactionState;
 import io.mq.shaded.io.grpc.MethodDescriptor;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -42,7 +42,8 @@ final class TransactionCalls {
      * @param onUnknown receives the id of the request if its outcome stays unknown
      * @throws MqException if the request has not taken effect and never will, or if its outcome is unknown
      */
-    <Q> void submit(MethodDescriptor<Q, ?> method, Function<TransactionId, Q> request, Consumer<TransactionId> onUnknown) {
+    <Q> void submit(
+            MethodDescriptor<Q, ?> method, Function<TransactionId, Q> request, Consumer<TransactionId> onUnknown) {
         TransactionId id = next(idle.pollFirst());
         Retries retries = new Retries(connection.deadline().multipliedBy(2));
         boolean isUnknown = false;
@@ -77,9 +78,11 @@ final class TransactionCalls {
 
     /** Returns whether a request has taken effect. If not, it never will. */
     boolean resolve(TransactionId id, Consumer<TransactionId> onUnknown) {
-        AbortTransactionRequest abort = AbortTransactionRequest.newBuilder().setId(id).build();
+        AbortTransactionRequest abort =
+                AbortTransactionRequest.newBuilder().setId(id).build();
         try {
-            return retrying(() -> call(MessageQueueServiceGrpc.getAbortTransactionMethod(), abort)).getState()
+            return retrying(() -> call(MessageQueueServiceGrpc.getAbortTransactionMethod(), abort))
+                            .getState()
                     != TransactionState.TRANSACTION_ROLLED_BACK;
         } catch (MqException e) {
             onUnknown.accept(id);
@@ -103,7 +106,10 @@ final class TransactionCalls {
 
     <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         // The call has its own deadline. This timeout matters only if the event loop stops.
-        return Waiting.uninterruptibly(Unary.callOnLoop(connection, method, request), connection.deadline().multipliedBy(2), method.getBareMethodName());
+        return Waiting.uninterruptibly(
+                Unary.callOnLoop(connection, method, request),
+                connection.deadline().multipliedBy(2),
+                method.getBareMethodName());
     }
 
     /** Returns whether the failure is likely to pass without an operator's help. */
@@ -111,7 +117,8 @@ final class TransactionCalls {
         return switch (failure.code()) {
             case RESOURCE_EXHAUSTED ->
                 failure.reason().equals(Reasons.BROKER_BUSY)
-                        || (failure.reason().equals(Reasons.QUOTA_EXCEEDED) && failure.retryAfter().isPresent());
+                        || (failure.reason().equals(Reasons.QUOTA_EXCEEDED)
+                                && failure.retryAfter().isPresent());
             // Without a reason, the error comes from the transport.
             case INTERNAL -> failure.reason().isEmpty();
             default -> failure.isRetryable();
@@ -130,7 +137,8 @@ final class TransactionCalls {
         /** Waits for the next attempt. Returns false if the time is up. */
         boolean tryPause(MqException failure) {
             long left = untilNanos - System.nanoTime();
-            Waiting.pause(Math.min(left, failure.retryAfter().orElseGet(backoff::next).toNanos()));
+            Waiting.pause(
+                    Math.min(left, failure.retryAfter().orElseGet(backoff::next).toNanos()));
             return left > 0;
         }
     }

@@ -63,7 +63,9 @@ public final class XaBranch {
 
     private void requireNotSubmitted() throws XAException {
         if (isSubmitted) {
-            throw XaErrors.of(XAException.XAER_PROTO, "branch " + id + " is already prepared; commit it in two phases or roll it back");
+            throw XaErrors.of(
+                    XAException.XAER_PROTO,
+                    "branch " + id + " is already prepared; commit it in two phases or roll it back");
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.mq.client.internal.worker;
 
-import com.google.protobuf.ByteString;
 import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
 import io.mq.client.SettleException;
@@ -11,10 +10,8 @@ import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -138,7 +135,8 @@ final class HeldLeases implements Settler.Owner {
             dropFrom(lease);
             session.onLost(lease);
         }
-        session.onSettled(lease, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
+        session.onSettled(
+                lease, state, failure != null && lease.outcomeUnknown ? failure.withUnknownOutcome() : failure);
     }
 
     /**

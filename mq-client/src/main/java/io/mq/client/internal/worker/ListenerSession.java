@@ -122,7 +122,11 @@ public final class ListenerSession extends WorkerSession {
 
     private void giveCredit(long messages, long bytes) {
         if (!closing && stream.isOpen() && (messages > 0 || bytes > 0)) {
-            stream.currentCall().send(Credit.newBuilder().setMessages(messages).setBytes(bytes).build());
+            stream.currentCall()
+                    .send(Credit.newBuilder()
+                            .setMessages(messages)
+                            .setBytes(bytes)
+                            .build());
         }
     }
 

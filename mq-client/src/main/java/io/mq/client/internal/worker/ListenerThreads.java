@@ -23,8 +23,9 @@ import java.util.Set;
 final class ListenerThreads {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
-    private static final Settlement NOT_COMMITTED =
-            SettleException.nack("the listener did not commit the transaction that acks the message").settlement();
+    private static final Settlement NOT_COMMITTED = SettleException.nack(
+                    "the listener did not commit the transaction that acks the message")
+            .settlement();
 
     /** A message that the listener has finished, with the resulting settlement. */
     record Finished(Lease lease, Settlement settlement) {}

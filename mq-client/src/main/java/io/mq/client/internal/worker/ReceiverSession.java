@@ -38,6 +38,7 @@ public final class ReceiverSession extends WorkerSession {
 
     private final PrefetchBuffer buffer;
     private final Settlement redelivery;
+    private final boolean hasSelector;
 
     /** The futures of the {@link #close} calls that are waiting for the server. */
     private final List<CompletableFuture<Void>> closers = new ArrayList<>();
@@ -54,8 +55,13 @@ public final class ReceiverSession extends WorkerSession {
 
     public ReceiverSession(ReceiverConfig config, Connection connection) {
         super(init(config), connection);
-        this.buffer = new PrefetchBuffer(config.prefetch(), config.prefetchBytes(), () -> connection.loop().later(this::advance));
-        this.redelivery = SettleException.nack(config.redeliveryDelay(), "rolled back or not acknowledged").settlement();
+        this.buffer = new PrefetchBuffer(
+                config.prefetch(),
+                config.prefetchBytes(),
+                () -> connection.loop().later(this::advance));
+        this.hasSelector = !config.selector().isEmpty();
+        this.redelivery = SettleException.nack(config.redeliveryDelay(), "rolled back or not acknowledged")
+                .settlement();
     }
 
     private static ConsumeInit.Builder init(ReceiverConfig config) {
@@ -115,7 +121,8 @@ public final class ReceiverSession extends WorkerSession {
             // The event loop may have stopped.
             return CompletableFuture.failedFuture(Errors.alreadySettled(polled.get(0).message));
         }
-        List<CompletableFuture<Void>> results = polled.stream().map(lease -> new CompletableFuture<Void>()).toList();
+        List<CompletableFuture<Void>> results =
+                polled.stream().map(lease -> new CompletableFuture<Void>()).toList();
         Runnable task = () -> {
             for (int i = 0; i < polled.size(); i++) {
                 settle(polled.get(i), settlement, results.get(i));
@@ -225,6 +232,14 @@ public final class ReceiverSession extends WorkerSession {
         redeliver(unsettled);
     }
 
+    /** A server before 0.4 would ignore the selector. It refuses a drain, so the receiver fails before any delivery. */
+    @Override
+    void onOpened() {
+        if (hasSelector) {
+            startDrain(stream.currentCall(), 0);
+        }
+    }
+
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
         boolean isNews = false;
@@ -327,7 +342,9 @@ public final class ReceiverSession extends WorkerSession {
     @Override
     void onShutDown(MqException why) {
         if (lastCall != null) {
-            ClientLoop.Timer timer = connection.loop().after(connection.deadline(), () -> lastCall.cancel("the server is not responding"));
+            ClientLoop.Timer timer = connection
+                    .loop()
+                    .after(connection.deadline(), () -> lastCall.cancel("the server is not responding"));
             CompletableFuture<Void> unused = ended.thenRun(timer::cancel);
         } else if (closing) {
             ended.complete(null);

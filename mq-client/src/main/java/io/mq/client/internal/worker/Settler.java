@@ -143,7 +143,11 @@ final class Settler {
             bytes += settlement.getSerializedSize();
         }
         queue.busy = true;
-        return new Frame(queue, leases, Settlements.newBuilder().addAllSettlements(settlements).build(), System.nanoTime());
+        return new Frame(
+                queue,
+                leases,
+                Settlements.newBuilder().addAllSettlements(settlements).build(),
+                System.nanoTime());
     }
 
     void onResponse(SettleResponse response) {

@@ -20,7 +20,10 @@ public final class TransactedAcks {
 
     /** Returns the length of the text that the lease would add to the request. */
     public int charsOf(Lease lease) {
-        return lease.token.length() + (needsEntry(lease) ? lease.message.topic().length() + lease.session.group().length() : 0);
+        return lease.token.length()
+                + (needsEntry(lease)
+                        ? lease.message.topic().length() + lease.session.group().length()
+                        : 0);
     }
 
     /** @throws IllegalStateException if the message already belongs to a transaction */

@@ -2,11 +2,7 @@ package io.mq.client.internal.worker;
 
 import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
-import java.util.List;
-import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
-import io.mq.client.SettlementListener;
-import io.mq.client.WorkerConfig;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ConsumeCall;
@@ -14,16 +10,15 @@ import io.mq.client.internal.stream.ConsumeMethod;
 import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.client.internal.stream.HeartbeatMonitor;
 import io.mq.client.internal.stream.ReconnectingStream;
-import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
-import io.mq.proto.Credit;
 import io.mq.proto.ReceiveResponse;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**

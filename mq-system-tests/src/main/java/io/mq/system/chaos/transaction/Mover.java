@@ -65,7 +65,14 @@ final class Mover {
     private long branches;
     private volatile boolean isStopped;
 
-    Mover(Stage stage, String from, String to, Random random, Supplier<MqClient> clients, GapClock commits, TransactionLedger decisions) {
+    Mover(
+            Stage stage,
+            String from,
+            String to,
+            Random random,
+            Supplier<MqClient> clients,
+            GapClock commits,
+            TransactionLedger decisions) {
         this.decisions = decisions;
         this.stage = stage;
         this.from = from;
@@ -99,7 +106,8 @@ final class Mover {
     }
 
     private void consume(MqClient client) {
-        Consumer consumer = client.consumer(ConsumerConfig.group(from, from).manualCommit().build());
+        Consumer consumer =
+                client.consumer(ConsumerConfig.group(from, from).manualCommit().build());
         while (!isStopped) {
             List<ConsumedMessage> messages = consumer.poll(POLL);
             if (!messages.isEmpty()) {
@@ -121,9 +129,11 @@ final class Mover {
     }
 
     private void receive(MqClient client) {
-        QueueReceiver receiver = client.receiver(ReceiverConfig.group(from, from).build());
+        QueueReceiver receiver =
+                client.receiver(ReceiverConfig.group(from, from).build());
         while (!isStopped) {
-            receiver.poll(POLL).ifPresent(first -> transact(client, transaction -> moveBatch(transaction, first, receiver)));
+            receiver.poll(POLL)
+                    .ifPresent(first -> transact(client, transaction -> moveBatch(transaction, first, receiver)));
         }
     }
 
@@ -145,7 +155,8 @@ final class Mover {
     private void receiveInBranches(MqClient client) throws XAException {
         MqXaResource resource = client.xaResource();
         recover(resource);
-        QueueReceiver receiver = client.receiver(ReceiverConfig.group(from, from).build());
+        QueueReceiver receiver =
+                client.receiver(ReceiverConfig.group(from, from).build());
         while (!isStopped) {
             Optional<LeasedMessage> first = receiver.poll(POLL);
             if (first.isEmpty()) {

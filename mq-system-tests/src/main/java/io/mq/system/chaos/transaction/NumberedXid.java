@@ -10,7 +10,8 @@ record NumberedXid(long number) implements Xid {
     static final int FORMAT = 0x6d71;
 
     static NumberedXid of(Xid recovered) {
-        return new NumberedXid(ByteBuffer.wrap(recovered.getGlobalTransactionId()).getLong());
+        return new NumberedXid(
+                ByteBuffer.wrap(recovered.getGlobalTransactionId()).getLong());
     }
 
     @Override

@@ -34,7 +34,8 @@ final class TransactingProducer implements Probe {
     /** The request whose outcome is unknown, or null. */
     private TransactRequest pending;
 
-    TransactingProducer(int transactor, Random random, Duration rest, TransactionLedger ledger, FailedCalls failedCalls) {
+    TransactingProducer(
+            int transactor, Random random, Duration rest, TransactionLedger ledger, FailedCalls failedCalls) {
         this.transactor = transactor;
         this.random = random;
         this.rest = rest;
@@ -89,8 +90,10 @@ final class TransactingProducer implements Probe {
 
     void abortPending(Connection connection) {
         if (pending != null) {
-            AbortTransactionRequest abort = AbortTransactionRequest.newBuilder().setId(pending.getId()).build();
-            resolved(connection.blocking().abortTransaction(abort).getState() == TransactionState.TRANSACTION_COMMITTED);
+            AbortTransactionRequest abort =
+                    AbortTransactionRequest.newBuilder().setId(pending.getId()).build();
+            resolved(
+                    connection.blocking().abortTransaction(abort).getState() == TransactionState.TRANSACTION_COMMITTED);
         }
     }
 

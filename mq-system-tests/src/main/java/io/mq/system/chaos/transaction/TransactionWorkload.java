@@ -1,12 +1,13 @@
 package io.mq.system.chaos.transaction;
 
+import io.mq.client.MqClient;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.CreateTopicRequest;
+import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.PartitionDescription;
-import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.system.chaos.workload.Calls;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
@@ -16,7 +17,6 @@ import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.TopicReader;
 import io.mq.system.chaos.workload.Workload;
-import io.mq.client.MqClient;
 import io.mq.testkit.process.Login;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -39,7 +39,8 @@ public final class TransactionWorkload implements Workload {
     static final String DECISIONS = "chaos-decisions";
 
     private static final List<String> CHAIN = List.of(TOPIC, "chaos-1", "chaos-2", "chaos-3", "chaos-4");
-    private static final List<String> ALL_TOPICS = Stream.concat(CHAIN.stream(), Stream.of(DECISIONS)).toList();
+    private static final List<String> ALL_TOPICS =
+            Stream.concat(CHAIN.stream(), Stream.of(DECISIONS)).toList();
     private static final int XA_COMMITS_BEFORE_A_KILL = 5;
 
     /** A chain without progress for this long counts as stuck. It exceeds the longest that a commit is retried. */
@@ -71,10 +72,14 @@ public final class TransactionWorkload implements Workload {
     private TransactionWorkload(long seed, Duration rest) {
         seeds = new Random(seed);
         for (int transactor = 1; transactor <= 2; transactor++) {
-            producers.add(new TransactingProducer(transactor, new Random(seeds.nextLong()), rest, messages, failedCalls));
+            producers.add(
+                    new TransactingProducer(transactor, new Random(seeds.nextLong()), rest, messages, failedCalls));
         }
         for (String topic : ALL_TOPICS) {
-            readers.add(new TopicReader(topic, message -> ledgerOf(topic).stored(topic, message.getPayload().toStringUtf8())));
+            readers.add(new TopicReader(
+                    topic,
+                    message ->
+                            ledgerOf(topic).stored(topic, message.getPayload().toStringUtf8())));
         }
     }
 
@@ -98,7 +103,10 @@ public final class TransactionWorkload implements Workload {
             return;
         }
         for (String topic : ALL_TOPICS) {
-            CreateTopicRequest request = CreateTopicRequest.newBuilder().setName(topic).setPartitions(PARTITIONS).build();
+            CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                    .setName(topic)
+                    .setPartitions(PARTITIONS)
+                    .build();
             RETRY.call(() -> connection.blocking().createTopic(request));
         }
         for (String group : CHAIN.subList(1, CHAIN.size() - 1)) {
@@ -131,8 +139,14 @@ public final class TransactionWorkload implements Workload {
             boolean isXa = stage == Mover.Stage.XA;
             // Two movers compete for the messages, but only one may recover the XA transactions.
             for (int i = 0; i < (isXa ? 1 : 2); i++) {
-                movers.add(new Mover(stage, CHAIN.get(step), CHAIN.get(step + 1), new Random(seeds.nextLong()),
-                        () -> login.applyTo(MqClient.forAddresses(addresses)).build(), isXa ? xaCommits : localCommits, decisions));
+                movers.add(new Mover(
+                        stage,
+                        CHAIN.get(step),
+                        CHAIN.get(step + 1),
+                        new Random(seeds.nextLong()),
+                        () -> login.applyTo(MqClient.forAddresses(addresses)).build(),
+                        isXa ? xaCommits : localCommits,
+                        decisions));
             }
         }
         movers.forEach(Mover::start);
@@ -175,7 +189,9 @@ public final class TransactionWorkload implements Workload {
     private void check(Connection connection, boolean isFull, Findings findings) {
         readers.forEach(reader -> reader.read(connection, isFull, findings));
         ALL_TOPICS.forEach(topic -> ledgerOf(topic).audit(topic, isDrained, findings));
-        ends = TopicReader.describe(connection, TOPIC).getPartitionsList().stream().map(PartitionDescription::getEndOffset).toList();
+        ends = TopicReader.describe(connection, TOPIC).getPartitionsList().stream()
+                .map(PartitionDescription::getEndOffset)
+                .toList();
     }
 
     @Override
@@ -187,7 +203,10 @@ public final class TransactionWorkload implements Workload {
             producer.abortPending(connection);
             return null;
         }));
-        await(() -> isIdle(connection), "messages have not reached the end of the chain, or transactions are in doubt", findings);
+        await(
+                () -> isIdle(connection),
+                "messages have not reached the end of the chain, or transactions are in doubt",
+                findings);
         movers.forEach(Mover::stop);
         for (Mover mover : movers) {
             findings.lost(mover.awaitEnd(STALL_TIMEOUT) ? 0 : 1, "a mover does not stop: " + mover);
@@ -198,16 +217,25 @@ public final class TransactionWorkload implements Workload {
 
     /** Also waits for the groups, because an input that was moved but not acked would be moved again. */
     private boolean isIdle(Connection connection) {
-        return ALL_TOPICS.stream().allMatch(topic -> TopicReader.describe(connection, topic).getMessages() >= ledgerOf(topic).committedCount())
+        return ALL_TOPICS.stream()
+                        .allMatch(
+                                topic -> TopicReader.describe(connection, topic).getMessages()
+                                        >= ledgerOf(topic).committedCount())
                 && CHAIN.subList(0, CHAIN.size() - 1).stream().allMatch(group -> lag(connection, group) == 0)
-                && RETRY.call(() -> connection.blocking().listTransactions(ListTransactionsRequest.getDefaultInstance()))
-                        .getTransactionsList().stream()
+                && RETRY
+                        .call(() ->
+                                connection.blocking().listTransactions(ListTransactionsRequest.getDefaultInstance()))
+                        .getTransactionsList()
+                        .stream()
                         .noneMatch(listed -> listed.getXid().startsWith(NumberedXid.FORMAT + ":"));
     }
 
     private static long lag(Connection connection, String group) {
-        DescribeConsumerGroupRequest request = DescribeConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
-        return RETRY.call(() -> connection.blocking().describeConsumerGroup(request)).getLag();
+        DescribeConsumerGroupRequest request = DescribeConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(group)
+                .build();
+        return RETRY.call(() -> connection.blocking().describeConsumerGroup(request))
+                .getLag();
     }
 
     @Override
