@@ -113,7 +113,7 @@ public final class Transaction implements AutoCloseable {
 
     /**
      * Returns whether the transaction has committed. If {@link #commit} left that unknown, this asks the server, which
-     * also ensures that it cannot commit later. Call it within {@code mq.producers.expiration}.
+     * also ensures that it cannot commit later. Call it within an hour.
      *
      * @throws MqException {@code OUTCOME_UNKNOWN} if the server is still unreachable
      * @throws IllegalStateException if the transaction is still open

@@ -186,7 +186,8 @@ public record GroupCommand(CliInvocation call) {
                                 "blocked",
                                 "parked",
                                 "dead",
-                                "oldestAge")
+                                "oldestAge",
+                                "prepared")
                         .table(
                                 group.objects("partitions"),
                                 "topic",

@@ -75,6 +75,7 @@ public final class TransactedOffsets {
                     .setTopic(name.topic())
                     .setConsumerGroup(group)
                     .setPartition(name.partition())
+                    .setFirstOffset(range.from)
                     .setOffset(range.toExclusive)
                     .setGeneration(partition.generation)
                     .build());

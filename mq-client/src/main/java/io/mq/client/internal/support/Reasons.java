@@ -30,6 +30,9 @@ public final class Reasons {
     /** The server is short of memory, or too many calls are waiting. */
     public static final String BROKER_BUSY = "BROKER_BUSY";
 
+    /** The server's disk is nearly full. */
+    public static final String DISK_FULL = "DISK_FULL";
+
     /** The user has exceeded a quota. */
     public static final String QUOTA_EXCEEDED = "QUOTA_EXCEEDED";
 

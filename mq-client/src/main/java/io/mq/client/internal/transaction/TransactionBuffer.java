@@ -53,13 +53,13 @@ final class TransactionBuffer {
         boolean isNew = !publishes.containsKey(destination);
         require(messageCount < MESSAGES_MAX, "messages", MESSAGES_MAX);
         require(!isNew || publishes.size() < ENTRIES_MAX, "combinations of topic, partition and due time", ENTRIES_MAX);
-        long overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
+        int overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
         io.mq.proto.Record message = toProto(span == null ? record : span.addContextTo(record));
         if (span != null && bytes + overhead + message.getSerializedSize() > bytesMax) {
             span.contextDropped();
             message = toProto(record);
         }
-        reserve(overhead + message.getSerializedSize());
+        reserve((long) overhead + message.getSerializedSize());
         publishes.computeIfAbsent(destination, key -> entry.toBuilder()).addMessages(message);
         messageCount++;
         if (span != null) {

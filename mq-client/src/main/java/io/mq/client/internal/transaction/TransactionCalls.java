@@ -27,10 +27,13 @@ import java.util.function.Supplier;
  */
 final class TransactionCalls {
 
-    private final Connection connection;
+    /**
+     * The last ids of the idle transactors. The server remembers each transactor, so all clients share them. Otherwise
+     * every short-lived client would leave one behind. An id is valid for any user and cluster.
+     */
+    private static final Deque<TransactionId> IDLE = new ConcurrentLinkedDeque<>();
 
-    /** The last ids of the idle transactors. They are reused, because the server remembers each transactor. */
-    private final Deque<TransactionId> idle = new ConcurrentLinkedDeque<>();
+    private final Connection connection;
 
     TransactionCalls(Connection connection) {
         this.connection = connection;
@@ -44,13 +47,13 @@ final class TransactionCalls {
      */
     <Q> void submit(
             MethodDescriptor<Q, ?> method, Function<TransactionId, Q> request, Consumer<TransactionId> onUnknown) {
-        TransactionId id = next(idle.pollFirst());
+        TransactionId id = next(IDLE.pollFirst());
         Retries retries = new Retries(connection.deadline().multipliedBy(2));
         boolean isUnknown = false;
         while (true) {
             try {
                 call(method, request.apply(id));
-                idle.addFirst(id);
+                IDLE.addFirst(id);
                 return;
             } catch (MqException e) {
                 boolean isFenced = e.reason().equals(Reasons.TRANSACTION_ROLLED_BACK);
@@ -60,7 +63,7 @@ final class TransactionCalls {
                     continue;
                 }
                 boolean hasTakenEffect = isUnknown && resolve(id, onUnknown);
-                idle.addFirst(id);
+                IDLE.addFirst(id);
                 if (hasTakenEffect) {
                     return;
                 }
@@ -97,7 +100,7 @@ final class TransactionCalls {
             try {
                 return attempt.get();
             } catch (MqException e) {
-                if (!isTransient(e) || !retries.tryPause(e)) {
+                if (!isWorthRepeating(e) || !retries.tryPause(e)) {
                     throw e;
                 }
             }
@@ -112,8 +115,13 @@ final class TransactionCalls {
                 method.getBareMethodName());
     }
 
+    /** A full disk refuses a new transaction at once, but the calls that complete one must outlast it. */
+    static boolean isWorthRepeating(MqException failure) {
+        return isTransient(failure) || failure.reason().equals(Reasons.DISK_FULL);
+    }
+
     /** Returns whether the failure is likely to pass without an operator's help. */
-    static boolean isTransient(MqException failure) {
+    private static boolean isTransient(MqException failure) {
         return switch (failure.code()) {
             case RESOURCE_EXHAUSTED ->
                 failure.reason().equals(Reasons.BROKER_BUSY)

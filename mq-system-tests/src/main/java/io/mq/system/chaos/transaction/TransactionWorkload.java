@@ -134,8 +134,9 @@ public final class TransactionWorkload implements Workload {
         if (!movers.isEmpty()) {
             return;
         }
-        for (int step = 0; step < CHAIN.size() - 1; step++) {
-            Mover.Stage stage = Mover.Stage.values()[step];
+        List<Mover.Stage> stages = List.of(Mover.Stage.values());
+        for (int step = 0; step < stages.size(); step++) {
+            Mover.Stage stage = stages.get(step);
             boolean isXa = stage == Mover.Stage.XA;
             // Two movers compete for the messages, but only one may recover the XA transactions.
             for (int i = 0; i < (isXa ? 1 : 2); i++) {
