@@ -5,15 +5,15 @@ import io.mq.client.internal.connection.IdempotentCall;
 import io.mq.client.internal.stream.KeepAliveStream;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Waiting;
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
-import java.lang.System.Logger.Level;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.mq.proto.AcquireClaimRequest;
 import io.mq.proto.AcquireClaimRequest.Kind;
 import io.mq.proto.AcquireClaimResponse;
 import io.mq.proto.CloseConnectionRequest;
 import io.mq.proto.ReleaseClaimRequest;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The server's record of a live application connection, which owns {@link Claim}s. A stream keeps the record alive, also
@@ -27,14 +27,14 @@ public final class ConnectionRecord implements AutoCloseable {
 
     private final Connection connection;
     private final long id;
-private final int maxAttempts;
+    private final int maxAttempts;
     private final KeepAliveStream stream;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private ConnectionRecord(Connection connection, int maxAttempts) {
         this.connection = connection;
         this.id = newId();
-this.maxAttempts = maxAttempts;
+        this.maxAttempts = maxAttempts;
         this.stream = new KeepAliveStream(connection, id);
     }
 
@@ -119,7 +119,11 @@ this.maxAttempts = maxAttempts;
     }
 
     private AcquireClaimRequest.Builder request(Kind kind) {
-        return AcquireClaimRequest.newBuilder().setConnectionId(id).setClaimId(newId()).setKind(kind).setMaxAttempts(maxAttempts);
+        return AcquireClaimRequest.newBuilder()
+                .setConnectionId(id)
+                .setClaimId(newId())
+                .setKind(kind)
+                .setMaxAttempts(maxAttempts);
     }
 
     private Claim acquire(AcquireClaimRequest.Builder request) {
@@ -129,7 +133,8 @@ this.maxAttempts = maxAttempts;
         long claim = request.getClaimId();
         var call = IdempotentCall.start(connection, MessageQueueServiceGrpc.getAcquireClaimMethod(), request.build());
         try {
-            AcquireClaimResponse acquired = Waiting.on(call, connection.deadline().multipliedBy(2), "acquire a claim");
+            AcquireClaimResponse acquired =
+                    Waiting.on(call, connection.deadline().multipliedBy(2), "acquire a claim");
             return new Claim(this, claim, acquired.getName(), acquired.getConsumerIdPrefix());
         } catch (MqException e) {
             // The server may have stored the claim, which the caller has no way to release.
@@ -148,7 +153,10 @@ this.maxAttempts = maxAttempts;
         return IdempotentCall.start(
                 connection,
                 MessageQueueServiceGrpc.getReleaseClaimMethod(),
-                ReleaseClaimRequest.newBuilder().setConnectionId(id).setClaimId(claim).build(),
+                ReleaseClaimRequest.newBuilder()
+                        .setConnectionId(id)
+                        .setClaimId(claim)
+                        .build(),
                 () -> !stream.ended().isDone());
     }
 

@@ -2,9 +2,9 @@ package io.mq.client;
 
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.IdempotentCall;
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
 import io.mq.proto.EnsureDestinationRequest;
 import io.mq.proto.UnsubscribeRequest;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
 
 /**
  * Queues, topics and subscriptions as Jakarta Messaging defines them. A <i>queue</i> is a topic with a queue group of
@@ -29,11 +29,11 @@ public final class Destinations {
      */
     public void ensureQueue(String name, boolean create) {
         ensureQueue(name, create, 0);
-}
+    }
 
-/** Like {@link #ensureQueue(String, boolean)}, with the delivery attempts of a new group; 0 for the default. */
-public void ensureQueue(String name, boolean create, int maxAttempts) {
-ensure(name, true, create, maxAttempts);
+    /** Like {@link #ensureQueue(String, boolean)}, with the delivery attempts of a new group; 0 for the default. */
+    public void ensureQueue(String name, boolean create, int maxAttempts) {
+        ensure(name, true, create, maxAttempts);
     }
 
     /**
@@ -50,7 +50,12 @@ ensure(name, true, create, maxAttempts);
         IdempotentCall.await(
                 connection,
                 MessageQueueServiceGrpc.getEnsureDestinationMethod(),
-                EnsureDestinationRequest.newBuilder().setName(name).setQueue(isQueue).setCreate(create).setMaxAttempts(maxAttempts).build());
+                EnsureDestinationRequest.newBuilder()
+                        .setName(name)
+                        .setQueue(isQueue)
+                        .setCreate(create)
+                        .setMaxAttempts(maxAttempts)
+                        .build());
     }
 
     /**

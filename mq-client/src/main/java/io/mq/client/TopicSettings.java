@@ -68,7 +68,15 @@ public record TopicSettings(
             Optional<Duration> ttl,
             Optional<Boolean> keepUnsettled,
             Optional<Duration> localRetention) {
-        this(retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, localRetention, Optional.empty());
+        this(
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                localRetention,
+                Optional.empty());
     }
 
     /**
@@ -77,7 +85,14 @@ public record TopicSettings(
      */
     public TopicSettings withDeleteSettled(boolean delete) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, localRetention, Optional.of(delete));
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                localRetention,
+                Optional.of(delete));
     }
 
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
@@ -88,7 +103,9 @@ public record TopicSettings(
                 messageBytesMax,
                 validateCompressed,
                 Optional.of(time),
-                keepUnsettled, localRetention, deleteSettled);
+                keepUnsettled,
+                localRetention,
+                deleteSettled);
     }
 
     /**
@@ -97,7 +114,14 @@ public record TopicSettings(
      */
     public TopicSettings withKeepUnsettled(boolean keep) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, Optional.of(keep), localRetention, deleteSettled);
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                Optional.of(keep),
+                localRetention,
+                deleteSettled);
     }
 
     /**
@@ -107,7 +131,14 @@ public record TopicSettings(
      */
     public TopicSettings withLocalRetention(Duration time) {
         return new TopicSettings(
-                retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.of(time), deleteSettled);
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                Optional.of(time),
+                deleteSettled);
     }
 
     /**

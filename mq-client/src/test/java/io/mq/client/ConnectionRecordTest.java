@@ -1,12 +1,13 @@
 package io.mq.client;
 
-import java.io.IOException;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 class ConnectionRecordTest extends WithRealBroker {
 
@@ -20,7 +21,9 @@ class ConnectionRecordTest extends WithRealBroker {
     }
 
     private static void assertRefused(String reason, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(MqException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        MqException.class, e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     private QueueWorker consume(Claim claim, String topic) {
@@ -45,14 +48,14 @@ class ConnectionRecordTest extends WithRealBroker {
         one.subscribe(one.createTemporaryTopic().name(), "");
         String replies = one.createTemporaryQueue().name();
         admin.createTopic(replies + ".dlq", 1).join();
-client.producer(replies).send(Message.of("reply")).join();
-publish("unrelated");
+        client.producer(replies).send(Message.of("reply")).join();
+        publish("unrelated");
         assertRefused("CLIENT_ID_IN_USE", () -> other.claimClientId("café 1"));
 
         one.close();
 
         assertNothingIsLeft();
-assertThat(broker.core().status().producers()).isOne();
+        assertThat(broker.core().status().producers()).isOne();
         other.claimClientId("café 1");
         assertRefused("TOPIC_NOT_FOUND", () -> client.destinations().ensureQueue(replies, true));
         one.ended().join();
@@ -119,8 +122,17 @@ assertThat(broker.core().status().producers()).isOne();
     void restartKeepsRecordsAndALostRecordIsReported() throws IOException {
         one.claimClientId("kept");
         other.claimClientId("lost");
-        var lost = broker.core().connections().all().filter(claim -> claim.name().equals("lost")).findAny().orElseThrow();
-        broker.core().connections().claims().close(io.mq.core.access.Caller.UNKNOWN.name(), lost.connection()).join();
+        var lost = broker.core()
+                .connections()
+                .all()
+                .filter(claim -> claim.name().equals("lost"))
+                .findAny()
+                .orElseThrow();
+        broker.core()
+                .connections()
+                .claims()
+                .close(io.mq.core.access.Caller.UNKNOWN.name(), lost.connection())
+                .join();
         broker.stop();
         broker.start();
 
@@ -136,7 +148,8 @@ assertThat(broker.core().status().producers()).isOne();
         assertRefused("TOPIC_NOT_FOUND", () -> client.destinations().ensureQueue("orders", false));
         IntStream.range(0, 8).parallel().forEach(i -> client.destinations().ensureQueue("orders", true));
 
-        assertThat(admin.describeTopic("orders").join().settings()).isEqualTo(TopicSettings.NONE.withDeleteSettled(true).withKeepUnsettled(true));
+        assertThat(admin.describeTopic("orders").join().settings())
+                .isEqualTo(TopicSettings.NONE.withDeleteSettled(true).withKeepUnsettled(true));
         assertThat(admin.queue("orders", "orders").figures().join()).isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.grpc.service.ConnectionCalls;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -31,6 +30,7 @@ import io.mq.grpc.forward.Routing;
 import io.mq.grpc.publish.LargePublishes;
 import io.mq.grpc.service.AdminService;
 import io.mq.grpc.service.BatchCalls;
+import io.mq.grpc.service.ConnectionCalls;
 import io.mq.grpc.service.HealthReporter;
 import io.mq.grpc.service.LeaderWatches;
 import io.mq.grpc.service.LongLivedCalls;
@@ -152,7 +152,8 @@ public final class GrpcServer implements Closeable {
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition basic = new TransactionCalls(auth, responses)
-                    .in(new ConnectionCalls(broker.connections(), auth, responses, longLived).in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
+                    .in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
+                            .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
             ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses).in(basic)));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))

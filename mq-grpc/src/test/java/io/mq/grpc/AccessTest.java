@@ -1,7 +1,5 @@
 package io.mq.grpc;
 
-import io.mq.proto.AcquireClaimRequest;
-import io.mq.proto.KeepConnectionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,12 +33,14 @@ import io.mq.core.message.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ConnectionLoginThrottle;
 import io.mq.proto.AbortTransactionRequest;
+import io.mq.proto.AcquireClaimRequest;
 import io.mq.proto.AddAccessRuleRequest;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterUserRequest;
 import io.mq.proto.CancelScheduledRequest;
+import io.mq.proto.CloseConnectionRequest;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -61,12 +61,14 @@ import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.DrainNodeRequest;
 import io.mq.proto.EditMessageRequest;
+import io.mq.proto.EnsureDestinationRequest;
 import io.mq.proto.ExplainAccessRequest;
 import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FinishUpgradeRequest;
 import io.mq.proto.ForgetTransactionRequest;
+import io.mq.proto.KeepConnectionRequest;
 import io.mq.proto.ListAccessRulesRequest;
 import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
@@ -79,10 +81,6 @@ import io.mq.proto.ListUsersRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PeekRequest;
-import io.mq.proto.CloseConnectionRequest;
-import io.mq.proto.ReleaseClaimRequest;
-import io.mq.proto.UnsubscribeRequest;
-import io.mq.proto.EnsureDestinationRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PublishBatchRequest;
@@ -93,6 +91,7 @@ import io.mq.proto.QueuedMessages;
 import io.mq.proto.Quota;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.RedriveRequest;
+import io.mq.proto.ReleaseClaimRequest;
 import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SeekRequest;
@@ -105,6 +104,7 @@ import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionId;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransferLeaderRequest;
+import io.mq.proto.UnsubscribeRequest;
 import io.mq.proto.WatchLeaderRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -141,7 +141,10 @@ class AccessTest {
             "ListTopics",
             "ListConsumerGroups",
             "DescribeCaller",
-            "ListTokens", "KeepConnection", "CloseConnection", "ReleaseClaim",
+            "ListTokens",
+            "KeepConnection",
+            "CloseConnection",
+            "ReleaseClaim",
             "AbortTransaction",
             "ListTransactions");
 
@@ -172,8 +175,16 @@ class AccessTest {
                                 .setTopic(ORDERS)
                                 .setConsumerGroup("g")
                                 .build(),
-                        ListTopicsRequest.getDefaultInstance(), KeepConnectionRequest.newBuilder().setConnectionId(1).build(), CloseConnectionRequest.getDefaultInstance(), ReleaseClaimRequest.getDefaultInstance(),
-AcquireClaimRequest.newBuilder().setClaimId(2).setKind(AcquireClaimRequest.Kind.TEMPORARY_QUEUE).build(), UnsubscribeRequest.newBuilder().setConsumerGroup("s").build(), EnsureDestinationRequest.newBuilder().setName(ORDERS).build(),
+                        ListTopicsRequest.getDefaultInstance(),
+                        KeepConnectionRequest.newBuilder().setConnectionId(1).build(),
+                        CloseConnectionRequest.getDefaultInstance(),
+                        ReleaseClaimRequest.getDefaultInstance(),
+                        AcquireClaimRequest.newBuilder()
+                                .setClaimId(2)
+                                .setKind(AcquireClaimRequest.Kind.TEMPORARY_QUEUE)
+                                .build(),
+                        UnsubscribeRequest.newBuilder().setConsumerGroup("s").build(),
+                        EnsureDestinationRequest.newBuilder().setName(ORDERS).build(),
                         DescribeTopicRequest.newBuilder().setName(ORDERS).build(),
                         AlterTopicRequest.newBuilder().setName(ORDERS).build(),
                         FetchOffsetsRequest.newBuilder()

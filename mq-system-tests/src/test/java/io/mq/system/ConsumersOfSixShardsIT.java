@@ -1,25 +1,25 @@
 package io.mq.system;
 
-import io.mq.client.QueueWorker;
-import io.mq.client.WorkerConfig;
-import java.util.concurrent.CopyOnWriteArrayList;
 import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Partitioner;
-import io.mq.client.ConsumedMessage;
 import io.mq.client.Claim;
 import io.mq.client.ConnectionRecord;
+import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
+import io.mq.client.QueueWorker;
+import io.mq.client.WorkerConfig;
 import io.mq.proto.GroupPartition;
 import io.mq.proto.Message;
 import io.mq.proto.SubscribeRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
@@ -63,34 +63,39 @@ class ConsumersOfSixShardsIT extends QueuesContract {
     }
 
     @Test
-void connectionOwnsGroupsAndTopicsInEveryShard() {
-publishToEach(0, 1);
-try (MqClient client = servers.javaClient(DRAINED_NODE)) {
-ConnectionRecord record = client.connectionRecord();
-for (String group : groups("owned")) {
-assertReceivesOnlyNewMessage(client, record.subscribeShared(group, name, ""), name);
-Claim replies = record.createTemporaryQueue();
-assertReceivesOnlyNewMessage(client, replies, replies.name());
-}
+    void connectionOwnsGroupsAndTopicsInEveryShard() {
+        publishToEach(0, 1);
+        try (MqClient client = servers.javaClient(DRAINED_NODE)) {
+            ConnectionRecord record = client.connectionRecord();
+            for (String group : groups("owned")) {
+                assertReceivesOnlyNewMessage(client, record.subscribeShared(group, name, ""), name);
+                Claim replies = record.createTemporaryQueue();
+                assertReceivesOnlyNewMessage(client, replies, replies.name());
+            }
 
-record.close();
+            record.close();
 
-assertThat(client.admin().listTopics("tmp.", "").join().items()).isEmpty();
-assertThat(client.admin().listGroups("tmp.", "").join().items()).isEmpty();
-assertThat(client.admin().listGroups("owned", "").join().items()).isEmpty();
-}
-}
+            assertThat(client.admin().listTopics("tmp.", "").join().items()).isEmpty();
+            assertThat(client.admin().listGroups("tmp.", "").join().items()).isEmpty();
+            assertThat(client.admin().listGroups("owned", "").join().items()).isEmpty();
+        }
+    }
 
-private void assertReceivesOnlyNewMessage(MqClient client, Claim claim, String topic) {
-List<String> received = new CopyOnWriteArrayList<>();
-QueueWorker worker = client.worker(WorkerConfig.group(claim.name(), topic).consumerId(claim.newConsumerId()).build(), message -> received.add(message.payloadText()));
-try (worker; Producer producer = client.producer(topic)) {
-producer.send(io.mq.client.Message.of(claim.name())).join();
-soon().untilAsserted(() -> assertThat(received).containsExactly(claim.name()));
-}
-}
+    private void assertReceivesOnlyNewMessage(MqClient client, Claim claim, String topic) {
+        List<String> received = new CopyOnWriteArrayList<>();
+        QueueWorker worker = client.worker(
+                WorkerConfig.group(claim.name(), topic)
+                        .consumerId(claim.newConsumerId())
+                        .build(),
+                message -> received.add(message.payloadText()));
+        try (worker;
+                Producer producer = client.producer(topic)) {
+            producer.send(io.mq.client.Message.of(claim.name())).join();
+            soon().untilAsserted(() -> assertThat(received).containsExactly(claim.name()));
+        }
+    }
 
-/**
+    /**
      * Returns one group name for each shard. A group's name determines which shard's leader coordinates the group, so
      * these groups cover all coordinators.
      */
@@ -127,7 +132,7 @@ soon().untilAsserted(() -> assertThat(received).containsExactly(claim.name()));
             consumers.forEach(consumer -> poll(PARTITIONS, consumer));
 
             Claim replies = client.connectionRecord().createTemporaryQueue();
-servers.kill(0);
+            servers.kill(0);
             for (String group : Stream.concat(groups("plain").stream(), groups("java").stream())
                     .toList()) {
                 soon().ignoreExceptions()
@@ -145,7 +150,7 @@ servers.kill(0);
                         poll(PARTITIONS, consumer), ConsumedMessage::partition, ConsumedMessage::offset, 1L);
                 consumer.commitSync();
             }
-assertReceivesOnlyNewMessage(client, replies, replies.name());
+            assertReceivesOnlyNewMessage(client, replies, replies.name());
         }
     }
 }

@@ -43,8 +43,8 @@ final class SavedGroups {
     /** Fetches the descriptions of the topic's groups that the caller is authorized to see. */
     static List<Json> describe(RestClient rest, String topic) {
         return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
-// A non-durable subscription ends with its connection. Nothing would delete a restored copy.
-.filter(summary -> !summary.text("name").matches("tmp\\.[0-9a-f]{16}"))
+                // A non-durable subscription ends with its connection. Nothing would delete a restored copy.
+                .filter(summary -> !summary.text("name").matches("tmp\\.[0-9a-f]{16}"))
                 .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
                 .toList();
     }

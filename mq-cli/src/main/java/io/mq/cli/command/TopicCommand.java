@@ -59,8 +59,11 @@ public record TopicCommand(CliInvocation call) {
                 description = "Retain messages until queue groups have settled them. Append =false to disable.")
         private Boolean keepsUnsettled;
 
-@Option(names = "--delete-settled", description = "Delete messages that all groups have settled; with no group, all messages unless --keep-unsettled is set. Append =false to disable.")
-private Boolean deletesSettled;
+        @Option(
+                names = "--delete-settled",
+                description =
+                        "Delete messages that all groups have settled; with no group, all messages unless --keep-unsettled is set. Append =false to disable.")
+        private Boolean deletesSettled;
 
         @Option(
                 names = "--validate-compressed",
@@ -74,7 +77,8 @@ private Boolean deletesSettled;
                     .with("messageBytesMax", Size.orNull(messageBytesMax))
                     .with("localRetention", localRetention)
                     .with("ttl", ttl)
-                    .with("keepUnsettled", keepsUnsettled).with("deleteSettled", deletesSettled)
+                    .with("keepUnsettled", keepsUnsettled)
+                    .with("deleteSettled", deletesSettled)
                     .with("validateCompressed", validatesCompressed);
             return Json.of("partitions", partitions)
                     .with("config", config.names().isEmpty() ? null : config);

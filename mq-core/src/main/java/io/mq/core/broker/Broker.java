@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.backup.Snapshots;
+import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.group.Groups;

@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.backup.SnapshotConfig;
+import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.ShardDataConfig;

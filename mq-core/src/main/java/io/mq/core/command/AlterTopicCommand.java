@@ -15,9 +15,9 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change)
 
     @Override
     public CommandType type() {
-if (change.lifetime().deleteSettled().isPresent()) {
-return CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED;
-}
+        if (change.lifetime().deleteSettled().isPresent()) {
+            return CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED;
+        }
         if (change.localRetention().isPresent()) {
             return CommandType.ALTER_TIERED_TOPIC;
         }
@@ -51,9 +51,9 @@ return CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED;
         return readWithLifetime(source, Lifetime.TIERED_BYTES);
     }
 
-static AlterTopicCommand readWithDeleteSettled(ByteBuffer source) {
-return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
-}
+    static AlterTopicCommand readWithDeleteSettled(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
+    }
 
     private static AlterTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
         return new AlterTopicCommand(

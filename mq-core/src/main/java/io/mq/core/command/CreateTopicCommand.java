@@ -26,9 +26,9 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
-if (config.lifetime().deleteSettled().isPresent()) {
-return CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
-}
+        if (config.lifetime().deleteSettled().isPresent()) {
+            return CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
+        }
         if (config.localRetention().isPresent()) {
             return CommandType.CREATE_TIERED_TOPIC;
         }
@@ -93,9 +93,9 @@ return CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
         return readWithLifetime(source, Lifetime.TIERED_BYTES);
     }
 
-static CreateTopicCommand readWithDeleteSettled(ByteBuffer source) {
-return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
-}
+    static CreateTopicCommand readWithDeleteSettled(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
+    }
 
     private static CreateTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
         return new CreateTopicCommand(

@@ -29,9 +29,9 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement) implements Comm
 
     @Override
     public CommandType type() {
-if (topic.config().lifetime().deleteSettled().isPresent()) {
-return CommandType.PUT_TOPIC_WITH_DELETE_SETTLED;
-}
+        if (topic.config().lifetime().deleteSettled().isPresent()) {
+            return CommandType.PUT_TOPIC_WITH_DELETE_SETTLED;
+        }
         if (topic.config().localRetention().isPresent()) {
             return CommandType.PUT_TIERED_TOPIC;
         }
@@ -78,9 +78,9 @@ return CommandType.PUT_TOPIC_WITH_DELETE_SETTLED;
         return readWithLifetime(source, Lifetime.TIERED_BYTES);
     }
 
-static PutTopicCommand readWithDeleteSettled(ByteBuffer source) {
-return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
-}
+    static PutTopicCommand readWithDeleteSettled(ByteBuffer source) {
+        return readWithLifetime(source, Lifetime.DELETE_SETTLED_BYTES);
+    }
 
     private static PutTopicCommand readWithLifetime(ByteBuffer source, int lifetimeBytes) {
         return placed(topic(source, fields -> TopicFields.configWithLifetime(fields, lifetimeBytes)), source);

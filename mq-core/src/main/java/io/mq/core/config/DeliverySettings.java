@@ -38,9 +38,19 @@ public final class DeliverySettings {
             64 * SettingGroup.GIB,
             "Heap budget for the unsettled and dead messages of all queue groups. If unset, it grows with heap sizes above 384 MiB.");
 
-    public static final Setting<Duration> CONNECTION_GRACE = GROUP.duration("mq.connections.grace", "10s", Duration.ofSeconds(1), SettingGroup.DAY, "How long a connection record outlives its stream, so that the client can reconnect.");
+    public static final Setting<Duration> CONNECTION_GRACE = GROUP.duration(
+            "mq.connections.grace",
+            "10s",
+            Duration.ofSeconds(1),
+            SettingGroup.DAY,
+            "How long a connection record outlives its stream, so that the client can reconnect.");
 
-    public static final Setting<Duration> CONNECTION_TIMEOUT = GROUP.duration("mq.connections.timeout", "1m", Duration.ofSeconds(1), SettingGroup.DAY, "How long a connection record outlives its last heartbeat, an election or a restart.");
+    public static final Setting<Duration> CONNECTION_TIMEOUT = GROUP.duration(
+            "mq.connections.timeout",
+            "1m",
+            Duration.ofSeconds(1),
+            SettingGroup.DAY,
+            "How long a connection record outlives its last heartbeat, an election or a restart.");
 
     private DeliverySettings() {}
 }

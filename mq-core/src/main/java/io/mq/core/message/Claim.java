@@ -1,8 +1,8 @@
 package io.mq.core.message;
 
-import java.util.Optional;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -17,8 +17,8 @@ public record Claim(long id, long connection, Kind kind, String name, State stat
 
     private static final String TEMPORARY_PREFIX = "tmp.";
     private static final Pattern TEMPORARY_NAME = Pattern.compile("tmp\\.[0-9a-f]{16}");
-private static final String CONSUMER_PREFIX = "mq.claim.";
-private static final Pattern CONSUMER_ID = Pattern.compile("mq\\.claim\\.[0-9a-f]{16}\\..*");
+    private static final String CONSUMER_PREFIX = "mq.claim.";
+    private static final Pattern CONSUMER_ID = Pattern.compile("mq\\.claim\\.[0-9a-f]{16}\\..*");
 
     /** Stored by ordinal. */
     public enum Kind {
@@ -79,16 +79,19 @@ private static final Pattern CONSUMER_ID = Pattern.compile("mq\\.claim\\.[0-9a-f
     }
 
     /** Returns the id of the claim with whose {@link #consumerIdPrefix} a consumer id starts. */
-public static Optional<Long> idIn(String consumerId) {
-int from = CONSUMER_PREFIX.length();
-return consumerId.startsWith(CONSUMER_PREFIX) && CONSUMER_ID.matcher(consumerId).matches() ? Optional.of(HexFormat.fromHexDigitsToLong(consumerId, from, from + 16)) : Optional.empty();
-}
+    public static Optional<Long> idIn(String consumerId) {
+        int from = CONSUMER_PREFIX.length();
+        return consumerId.startsWith(CONSUMER_PREFIX)
+                        && CONSUMER_ID.matcher(consumerId).matches()
+                ? Optional.of(HexFormat.fromHexDigitsToLong(consumerId, from, from + 16))
+                : Optional.empty();
+    }
 
-public String consumerIdPrefix() {
-return CONSUMER_PREFIX + format(id) + ".";
-}
+    public String consumerIdPrefix() {
+        return CONSUMER_PREFIX + format(id) + ".";
+    }
 
-public boolean isHeld() {
+    public boolean isHeld() {
         return state == State.HELD;
     }
 
@@ -110,6 +113,12 @@ public boolean isHeld() {
     }
 
     public static Claim unpack(Unpacker in) {
-        return new Claim(in.nextLong(), in.nextLong(), in.nextOf(Kind.values()), in.nextText(), in.nextOf(State.values()), in.nextLong());
+        return new Claim(
+                in.nextLong(),
+                in.nextLong(),
+                in.nextOf(Kind.values()),
+                in.nextText(),
+                in.nextOf(State.values()),
+                in.nextLong());
     }
 }

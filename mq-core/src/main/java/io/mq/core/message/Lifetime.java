@@ -13,7 +13,11 @@ import java.util.Optional;
  *     empty if segments are not uploaded. In a change, {@link TopicConfig#FOREVER} removes the setting.
  * @param deleteSettled whether messages are deleted once all groups have settled or committed them
  */
-public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled, Optional<Duration> localRetention, Optional<Boolean> deleteSettled) {
+public record Lifetime(
+        Optional<Duration> ttl,
+        Optional<Boolean> keepUnsettled,
+        Optional<Duration> localRetention,
+        Optional<Boolean> deleteSettled) {
     public static final Lifetime UNSET = new Lifetime(Optional.empty(), Optional.empty());
 
     /** The serialized size: 8 bytes for the TTL in milliseconds, then 1 byte for the flag. An unset value is -1. */
@@ -22,8 +26,8 @@ public record Lifetime(Optional<Duration> ttl, Optional<Boolean> keepUnsettled, 
     /** The serialized size with a local retention, which is stored in milliseconds after the flag. */
     public static final int TIERED_BYTES = BYTES + 8;
 
-/** The serialized size with {@code deleteSettled}, which is 1 byte after the local retention. */
-public static final int DELETE_SETTLED_BYTES = TIERED_BYTES + 1;
+    /** The serialized size with {@code deleteSettled}, which is 1 byte after the local retention. */
+    public static final int DELETE_SETTLED_BYTES = TIERED_BYTES + 1;
 
     public Lifetime {
         ttl = ttl.map(span -> span.isZero() ? span : Expiry.requireTtl("config.ttl", span));
@@ -49,13 +53,14 @@ public static final int DELETE_SETTLED_BYTES = TIERED_BYTES + 1;
         return new Lifetime(
                 change.ttl.or(() -> ttl),
                 change.keepUnsettled.or(() -> keepUnsettled),
-                change.localRetention.or(() -> localRetention).filter(span -> !span.equals(TopicConfig.FOREVER)), change.deleteSettled.or(() -> deleteSettled));
+                change.localRetention.or(() -> localRetention).filter(span -> !span.equals(TopicConfig.FOREVER)),
+                change.deleteSettled.or(() -> deleteSettled));
     }
 
     public int sizeInBytes() {
-if (deleteSettled.isPresent()) {
-return DELETE_SETTLED_BYTES;
-}
+        if (deleteSettled.isPresent()) {
+            return DELETE_SETTLED_BYTES;
+        }
         return localRetention.isPresent() ? TIERED_BYTES : BYTES;
     }
 
@@ -64,9 +69,9 @@ return DELETE_SETTLED_BYTES;
                 .putLong(ttl.map(Duration::toMillis).orElse(-1L))
                 .put(keepUnsettled.map(keeps -> keeps ? 1 : 0).orElse(-1).byteValue());
         if (target.hasRemaining()) {
-target.putLong(localRetention.map(Duration::toMillis).orElse(-1L));
-}
-deleteSettled.ifPresent(deletes -> target.put((byte) (deletes ? 1 : 0)));
+            target.putLong(localRetention.map(Duration::toMillis).orElse(-1L));
+        }
+        deleteSettled.ifPresent(deletes -> target.put((byte) (deletes ? 1 : 0)));
         return target.array();
     }
 
@@ -75,6 +80,9 @@ deleteSettled.ifPresent(deletes -> target.put((byte) (deletes ? 1 : 0)));
         return new Lifetime(
                 Optional.of(source.getLong()).filter(millis -> millis >= 0).map(Duration::ofMillis),
                 Optional.of(source.get()).filter(flag -> flag >= 0).map(flag -> flag == 1),
-                Optional.of(source.hasRemaining() ? source.getLong() : -1).filter(millis -> millis >= 0).map(Duration::ofMillis), source.hasRemaining() ? Optional.of(source.get() == 1) : Optional.empty());
+                Optional.of(source.hasRemaining() ? source.getLong() : -1)
+                        .filter(millis -> millis >= 0)
+                        .map(Duration::ofMillis),
+                source.hasRemaining() ? Optional.of(source.get() == 1) : Optional.empty());
     }
 }

@@ -93,7 +93,8 @@ public record TopicConfig(
 
     /** Returns a copy with the given local retention. In a change, {@link #FOREVER} removes the setting. */
     public TopicConfig withLocalRetention(Duration span) {
-        return withLifetime(new Lifetime(lifetime.ttl(), lifetime.keepUnsettled(), Optional.of(span), lifetime.deleteSettled()));
+        return withLifetime(
+                new Lifetime(lifetime.ttl(), lifetime.keepUnsettled(), Optional.of(span), lifetime.deleteSettled()));
     }
 
     private static void require(String field, boolean condition, String rule) {

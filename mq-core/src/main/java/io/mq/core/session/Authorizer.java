@@ -1,6 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.broker.connection.Ownership;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
@@ -10,6 +9,7 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.TopicScope;
+import io.mq.core.broker.connection.Ownership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
@@ -76,7 +76,13 @@ public final class Authorizer {
         this(identity, policy, ownership, clock, refusals, null);
     }
 
-    private Authorizer(Identity identity, AccessPolicy policy, Ownership ownership, InstantSource clock, Refusals refusals, Set<Use> uses) {
+    private Authorizer(
+            Identity identity,
+            AccessPolicy policy,
+            Ownership ownership,
+            InstantSource clock,
+            Refusals refusals,
+            Set<Use> uses) {
         this.identity = identity;
         this.policy = policy;
         this.ownership = ownership;
@@ -153,7 +159,8 @@ public final class Authorizer {
         if (identity == null) {
             return true;
         }
-        boolean isAllowed = known().permissions.allow(operation, kind, name) && !(operation == Operation.CONSUME && isPrivateToOther(name));
+        boolean isAllowed = known().permissions.allow(operation, kind, name)
+                && !(operation == Operation.CONSUME && isPrivateToOther(name));
         if (isAllowed && uses != null) {
             recordUse(operation, kind, name);
         }

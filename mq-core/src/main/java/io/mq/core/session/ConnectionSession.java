@@ -1,5 +1,7 @@
 package io.mq.core.session;
 
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.connection.Connections;
@@ -13,8 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import io.mq.core.access.Operation;
-import io.mq.core.access.Resource.Kind;
 
 /**
  * The part of a {@link Session} that authorizes and runs operations on connection records, claims and destinations. Any
@@ -72,7 +72,8 @@ public final class ConnectionSession {
     /** @param maxAttempts for a queue's new group; 0 for the default */
     public CompletableFuture<Void> ensureDestination(String name, boolean isQueue, boolean mayCreate, int maxAttempts) {
         authorizer.requireVisible(Kind.TOPIC, name);
-        Optional<GroupSettings.Change> queue = isQueue ? Optional.of(Destinations.settings("", maxAttempts)) : Optional.empty();
+        Optional<GroupSettings.Change> queue =
+                isQueue ? Optional.of(Destinations.settings("", maxAttempts)) : Optional.empty();
         return connections.destinations().ensure(new AuthorizedRequester(), name, queue, mayCreate);
     }
 
@@ -92,13 +93,18 @@ public final class ConnectionSession {
         @Override
         public CompletableFuture<?> createTopic(String name, TopicConfig config) {
             authorizer.require(Operation.CREATE, Kind.TOPIC, name);
-            return Claim.isTemporaryName(name) ? createdTopics.create(authorizer, name, 1, config) : session.createTopic(name, 1, config);
+            return Claim.isTemporaryName(name)
+                    ? createdTopics.create(authorizer, name, 1, config)
+                    : session.createTopic(name, 1, config);
         }
 
         /** The permission to create a queue's topic includes a new group of the same name. */
         @Override
-        public <T> CompletableFuture<T> createGroup(String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
-            if (!group.equals(topic) || broker.knowsGroup(group) || !authorizer.allows(Operation.CREATE, Kind.TOPIC, topic)) {
+        public <T> CompletableFuture<T> createGroup(
+                String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
+            if (!group.equals(topic)
+                    || broker.knowsGroup(group)
+                    || !authorizer.allows(Operation.CREATE, Kind.TOPIC, topic)) {
                 requireConsumer(topic, group);
             }
             return session.groupAccess().whenAlterable(group, settings, List.of(topic), creation);

@@ -1,6 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.message.Claim;
 import io.mq.batch.Record.Header;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
@@ -8,6 +7,7 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.message.Claim;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.DiscardRequest;
@@ -133,7 +133,9 @@ public final class QueueSession {
 
     private WorkRequest guarded(WorkRequest request, Runnable check) {
         session.groupAccess().requireFilterCovers(request.group(), request.topic());
-        Runnable ownerCheck = () -> broker.connections().ownership().requireConsumer(request.topic(), request.group(), request.consumerId());
+        Runnable ownerCheck = () -> broker.connections()
+                .ownership()
+                .requireConsumer(request.topic(), request.group(), request.consumerId());
         if (Claim.idIn(request.consumerId()).isEmpty()) {
             ownerCheck.run();
         }

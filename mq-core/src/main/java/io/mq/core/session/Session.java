@@ -516,13 +516,7 @@ public final class Session {
 
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
         authorizer.require(Operation.DELETE, Kind.GROUP, group);
-        return groupAccess()
-                .whenDeletable(
-                        group,
-                        () -> change(
-                                Operation.DELETE,
-                                Resource.group(group),
-                                deletion));
+        return groupAccess().whenDeletable(group, () -> change(Operation.DELETE, Resource.group(group), deletion));
     }
 
     /**

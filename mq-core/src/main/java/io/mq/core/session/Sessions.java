@@ -137,7 +137,8 @@ public final class Sessions {
             metrics.refused();
             trail.refused(caller.name(), operation, resource);
         };
-        Authorizer authorizer = new Authorizer(identity, policy, broker.connections().ownership(), clock, refusals);
+        Authorizer authorizer =
+                new Authorizer(identity, policy, broker.connections().ownership(), clock, refusals);
         Caller caller = authorizer.caller();
         return new Session(this, broker, authorizer, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
     }

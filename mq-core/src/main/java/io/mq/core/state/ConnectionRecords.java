@@ -7,6 +7,8 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
+import io.mq.core.message.Claim.Kind;
+import io.mq.core.message.Claim.State;
 import io.mq.core.message.Topic;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import io.mq.core.message.Claim.Kind;
-import io.mq.core.message.Claim.State;
 
 /**
  * The connection records and their claims, in the catalog shard. Modified only by the state machine thread; any thread
@@ -50,7 +50,9 @@ public final class ConnectionRecords implements StatePart {
 
     /** Returns a connection's record and claims, including those that it no longer holds. */
     public List<Claim> of(long connection) {
-        return resolve(byConnection.getOrDefault(connection, Set.of())).sorted(Comparator.comparingLong(Claim::id)).toList();
+        return resolve(byConnection.getOrDefault(connection, Set.of()))
+                .sorted(Comparator.comparingLong(Claim::id))
+                .toList();
     }
 
     private Stream<Claim> resolve(Set<Long> ids) {
@@ -86,7 +88,8 @@ public final class ConnectionRecords implements StatePart {
                     "client id '%s' is in use; close its connection or use another id. If its client has died, retry after mq.connections.grace"
                             .formatted(claim.name()));
         }
-        String text = claim.isHeld() ? "'%s' is an active %s; close its consumers first, or use another name"
+        String text = claim.isHeld()
+                ? "'%s' is an active %s; close its consumers first, or use another name"
                 : "'%s' exists as a %s; unsubscribe it first, or use another name";
         return BrokerException.of(
                 Reason.SUBSCRIPTION_IN_USE,
@@ -103,7 +106,9 @@ public final class ConnectionRecords implements StatePart {
 
     private long open(OpenConnectionCommand command) {
         long id = command.id();
-        long epoch = command.isResume() || byId.containsKey(id) ? requireRecord(id, command.user()).epoch() + 1 : 1;
+        long epoch = command.isResume() || byId.containsKey(id)
+                ? requireRecord(id, command.user()).epoch() + 1
+                : 1;
         put(new Claim(id, id, Kind.CONNECTION, command.user(), State.HELD, epoch));
         return epoch;
     }
@@ -130,7 +135,10 @@ public final class ConnectionRecords implements StatePart {
 
     private static boolean excludes(Claim present, Claim wanted) {
         return switch (present.state()) {
-            case HELD -> !wanted.isHeld() || present.kind() != wanted.kind() || !present.kind().isShared();
+            case HELD ->
+                !wanted.isHeld()
+                        || present.kind() != wanted.kind()
+                        || !present.kind().isShared();
             case INACTIVE -> wanted.isHeld() && present.kind() != wanted.kind();
             case DELETING -> true;
         };
@@ -166,8 +174,11 @@ public final class ConnectionRecords implements StatePart {
 
     private void index(Claim claim) {
         byId.put(claim.id(), claim);
-        byKey.computeIfAbsent(claim.key(), key -> ConcurrentHashMap.newKeySet(1)).add(claim.id());
-        byConnection.computeIfAbsent(claim.connection(), key -> ConcurrentHashMap.newKeySet(1)).add(claim.id());
+        byKey.computeIfAbsent(claim.key(), key -> ConcurrentHashMap.newKeySet(1))
+                .add(claim.id());
+        byConnection
+                .computeIfAbsent(claim.connection(), key -> ConcurrentHashMap.newKeySet(1))
+                .add(claim.id());
     }
 
     private void remove(Claim claim) {

@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import java.util.stream.Stream;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.AdoptProducerCommand;
 import io.mq.core.command.ExpireProducersCommand;
@@ -21,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The epochs and sequence numbers of a shard's idempotent producers. Modified only by the state machine thread; any
@@ -58,16 +58,16 @@ public final class ProducerStates implements StatePart {
     }
 
     /** Returns whether any partition has sequence state for the producer. */
-public boolean hasSequences(long producerId) {
-return sequences.hasProducer(producerId);
-}
+    public boolean hasSequences(long producerId) {
+        return sequences.hasProducer(producerId);
+    }
 
-/** Returns the producers that have sequence state in a topic. The stream may contain duplicates. */
-public Stream<Long> producersOf(int topicId) {
-return sequences.producersOf(topicId);
-}
+    /** Returns the producers that have sequence state in a topic. The stream may contain duplicates. */
+    public Stream<Long> producersOf(int topicId) {
+        return sequences.producersOf(topicId);
+    }
 
-/** Returns the number of (producer, partition) pairs that have sequence state. */
+    /** Returns the number of (producer, partition) pairs that have sequence state. */
     public int sequencesSize() {
         return sequences.size();
     }

@@ -1,10 +1,7 @@
 package io.mq.core.state;
 
-import java.util.stream.Stream;
 import io.mq.core.message.PartitionId;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -12,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The sequence state for each producer and partition. Secondary indexes allow a producer or a topic to be removed
@@ -40,14 +38,14 @@ final class SequenceMap {
     }
 
     boolean hasProducer(long producerId) {
-return byProducer.containsKey(producerId);
-}
+        return byProducer.containsKey(producerId);
+    }
 
-Stream<Long> producersOf(int topicId) {
-return byTopic.getOrDefault(topicId, Set.of()).stream().map(ProducerSequences.Key::producerId);
-}
+    Stream<Long> producersOf(int topicId) {
+        return byTopic.getOrDefault(topicId, Set.of()).stream().map(ProducerSequences.Key::producerId);
+    }
 
-int size() {
+    int size() {
         return byKey.size();
     }
 

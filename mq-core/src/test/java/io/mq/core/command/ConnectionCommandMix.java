@@ -11,13 +11,16 @@ public final class ConnectionCommandMix {
     private ConnectionCommandMix() {}
 
     public static List<Command<?>> of(Random random, PartitionId partition) {
-        long connection = 1 + random.nextInt(2);
-        Claim.Kind kind = Claim.Kind.values()[1 + random.nextInt(Claim.Kind.values().length - 1)];
+        long connection = 1L + random.nextInt(2);
+        Claim.Kind kind = List.of(Claim.Kind.values()).get(1 + random.nextInt(Claim.Kind.values().length - 1));
         Claim claim = new Claim(3 + random.nextInt(4), connection, kind, "g" + random.nextInt(3), Claim.State.HELD, 0);
         return List.of(
                 new OpenConnectionCommand(connection, "ann", random.nextInt(4) == 0),
                 new PutClaimCommand(random.nextInt(5) == 0 ? claim.with(Claim.State.DELETING) : claim),
-                new ReleaseClaimCommand(1 + random.nextInt(6), Claim.State.values()[random.nextInt(4) % 3], random.nextInt(9)),
+                new ReleaseClaimCommand(
+                        1 + random.nextInt(6),
+                        List.of(Claim.State.values()).get(random.nextInt(4) % 3),
+                        random.nextInt(9)),
                 new DeleteSettledCommand(partition, random.nextInt(60)));
     }
 }

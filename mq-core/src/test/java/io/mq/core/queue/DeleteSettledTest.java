@@ -1,8 +1,12 @@
 package io.mq.core.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.batch.Records;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,16 +15,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.core.queue.Settlement.Action;
 
 class DeleteSettledTest extends QueueFixture {
 
     private void deleteSettled(String topic, boolean keepsUnsettled) {
-        Lifetime lifetime = new Lifetime(Optional.empty(), Optional.of(keepsUnsettled), Optional.empty(), Optional.of(true));
-        fixture.broker().topics().alter(topic, 0, TopicConfig.DEFAULTS.withLifetime(lifetime)).join();
+        Lifetime lifetime =
+                new Lifetime(Optional.empty(), Optional.of(keepsUnsettled), Optional.empty(), Optional.of(true));
+        fixture.broker()
+                .topics()
+                .alter(topic, 0, TopicConfig.DEFAULTS.withLifetime(lifetime))
+                .join();
     }
 
     private void publishKilobytes(int count) {
@@ -29,7 +33,10 @@ class DeleteSettledTest extends QueueFixture {
 
     private long segmentBytes() throws IOException {
         try (Stream<Path> files = Files.walk(fixture.root())) {
-            return files.filter(file -> file.toString().contains(TOPIC) && file.toString().endsWith(".log")).mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(file ->
+                            file.toString().contains(TOPIC) && file.toString().endsWith(".log"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         }
     }
 
@@ -103,6 +110,7 @@ class DeleteSettledTest extends QueueFixture {
         await().until(() -> logStart(TOPIC) == 1);
 
         redrive(RedriveRequest.Action.START);
-        assertThat(await().until(() -> texts(receive(1)), found -> !found.isEmpty())).containsExactly("poison");
+        assertThat(await().until(() -> texts(receive(1)), found -> !found.isEmpty()))
+                .containsExactly("poison");
     }
 }

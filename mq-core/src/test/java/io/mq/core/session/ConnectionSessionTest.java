@@ -1,5 +1,7 @@
 package io.mq.core.session;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.batch.Records;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.connection.ClaimRequest;
@@ -7,6 +9,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.Claim;
+import io.mq.core.message.Claim.Kind;
 import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.WorkRequest;
@@ -24,10 +27,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.core.message.Claim.Kind;
 
 class ConnectionSessionTest extends SessionFixture {
 
@@ -56,8 +55,12 @@ class ConnectionSessionTest extends SessionFixture {
     }
 
     private static List<LeasedMessage> receiveAs(Session user, Claim claim) {
-        WorkRequest request = new WorkRequest(claim.name(), claim.name(), claim.consumerIdPrefix(), "test", Optional.empty());
-        return user.queues().receive(request, 1, Duration.ZERO).thenCompose(LeasedBatch::open).join();
+        WorkRequest request =
+                new WorkRequest(claim.name(), claim.name(), claim.consumerIdPrefix(), "test", Optional.empty());
+        return user.queues()
+                .receive(request, 1, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join();
     }
 
     private static void ensureQueue(Session user, String name) {
@@ -73,7 +76,8 @@ class ConnectionSessionTest extends SessionFixture {
         ensureQueue(bob, "orders");
 
         ensureQueue(ann, "orders");
-        assertThat(admin.describeGroup("orders").settings().retries().maxAttempts()).isEqualTo(7);
+        assertThat(admin.describeGroup("orders").settings().retries().maxAttempts())
+                .isEqualTo(7);
         assertRefused(Reason.PERMISSION_DENIED, () -> ensureQueue(user("eve"), "orders"));
     }
 
@@ -94,16 +98,26 @@ class ConnectionSessionTest extends SessionFixture {
         allowTemporaries("ann");
         allowTemporaries("bob");
         Claim queue = temporaryQueue().join();
-        bob.publish(BrokerFixture.request(queue.name(), Records.record("reply"))).join();
+        bob.publish(BrokerFixture.request(queue.name(), Records.record("reply")))
+                .join();
 
-        assertRefused(Reason.CONNECTION_LOST, () -> bob.connections().open(CONNECTION, true).join());
-        assertRefused(Reason.CONNECTION_LOST, () -> acquire(bob, Kind.CLIENT_ID, "c", "", "").join());
+        assertRefused(
+                Reason.CONNECTION_LOST,
+                () -> bob.connections().open(CONNECTION, true).join());
+        assertRefused(
+                Reason.CONNECTION_LOST,
+                () -> acquire(bob, Kind.CLIENT_ID, "c", "", "").join());
         assertRefused(Reason.PERMISSION_DENIED, () -> receiveAs(bob, queue));
-        assertRefused(Reason.PERMISSION_DENIED, () -> bob.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO).join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> bob.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO).join());
         bob.connections().release(CONNECTION, queue.id()).join();
         bob.connections().close(CONNECTION).join();
 
-        assertThat(admin.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO).join().messages()).hasSize(1);
+        assertThat(admin.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
+                        .join()
+                        .messages())
+                .hasSize(1);
         assertThat(receiveAs(ann, queue)).hasSize(1);
     }
 
@@ -111,11 +125,17 @@ class ConnectionSessionTest extends SessionFixture {
     void replacingADurableSubscriptionNeedsDelete() {
         allow("ann", "consume topic:news");
         allow("ann", "consume group:s");
-        assertRefused(Reason.PERMISSION_DENIED, () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "payroll", "").join());
-        Claim first = acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "news", "a = 1").join();
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "payroll", "")
+                        .join());
+        Claim first =
+                acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "news", "a = 1").join();
         ann.connections().release(CONNECTION, first.id()).join();
 
-        assertRefused(Reason.PERMISSION_DENIED, () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "news", "").join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "news", "").join());
         allow("ann", "delete group:s");
         acquire(ann, Kind.DURABLE_SUBSCRIPTION, "s", "news", "").join();
         assertThat(fixture.broker().accessEntries().policy().filterScopes()).isEmpty();
@@ -129,8 +149,13 @@ class ConnectionSessionTest extends SessionFixture {
         ensureQueue(ann, "news");
 
         assertRefused(Reason.SUBSCRIPTION_IN_USE, () -> temporaryQueue().join());
-        assertRefused(Reason.SUBSCRIPTION_IN_USE, () -> acquire(ann, Kind.SHARED_SUBSCRIPTION, "news", "news", "").join());
-        assertRefused(Reason.SUBSCRIPTION_IN_USE, () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "news", "payroll", "").join());
+        assertRefused(
+                Reason.SUBSCRIPTION_IN_USE,
+                () -> acquire(ann, Kind.SHARED_SUBSCRIPTION, "news", "news", "").join());
+        assertRefused(
+                Reason.SUBSCRIPTION_IN_USE,
+                () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "news", "payroll", "")
+                        .join());
     }
 
     @Test
@@ -151,8 +176,11 @@ class ConnectionSessionTest extends SessionFixture {
         MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
         metadata.charge(metadata.limit());
 
-        assertRefused(Reason.LIMIT_REACHED, () -> ann.connections().open(9, false).join());
-        assertRefused(Reason.LIMIT_REACHED, () -> acquire(ann, Kind.CLIENT_ID, "c", "", "").join());
+        assertRefused(
+                Reason.LIMIT_REACHED, () -> ann.connections().open(9, false).join());
+        assertRefused(
+                Reason.LIMIT_REACHED,
+                () -> acquire(ann, Kind.CLIENT_ID, "c", "", "").join());
         ann.connections().open(CONNECTION, true).join();
         ann.connections().close(CONNECTION).join();
     }
@@ -163,7 +191,9 @@ class ConnectionSessionTest extends SessionFixture {
         allowTemporaries("ann");
         for (int round = 0; round < 10; round++) {
             ann.connections().open(CONNECTION, false).join();
-            List<Claim> queues = Stream.generate(this::temporaryQueue).limit(200).toList().stream().map(CompletableFuture::join).toList();
+            List<Claim> queues = Stream.generate(this::temporaryQueue).limit(200).toList().stream()
+                    .map(CompletableFuture::join)
+                    .toList();
             for (Claim queue : queues.subList(0, 10)) {
                 fixture.publish(queue.name(), "reply");
                 assertThat(receiveAs(ann, queue)).hasSize(1);
@@ -174,7 +204,8 @@ class ConnectionSessionTest extends SessionFixture {
 
         StateImage image = fixture.store().load();
         assertThat(image.rows(ConnectionRecords.CLAIMS)).isEmpty();
-        assertThat(StateTables.ALL).allSatisfy(table -> assertThat(image.rows(table)).hasSizeLessThan(10));
+        assertThat(StateTables.ALL)
+                .allSatisfy(table -> assertThat(image.rows(table)).hasSizeLessThan(10));
         try (Stream<Path> files = Files.walk(fixture.root())) {
             assertThat(files).hasSizeLessThan(40);
         }

@@ -1,17 +1,18 @@
 package io.mq.core.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.command.OpenConnectionCommand;
 import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.ReleaseClaimCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Claim;
+import io.mq.core.message.Claim.Kind;
+import io.mq.core.message.Claim.State;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.mq.core.message.Claim.Kind;
-import io.mq.core.message.Claim.State;
 
 class ConnectionRecordsTest {
 
@@ -25,7 +26,8 @@ class ConnectionRecordsTest {
 
     @Test
     void formerLeaderCannotExpireAResumedRecord() {
-        ReleaseClaimCommand expiry = new ReleaseClaimCommand(fixture.state().connections().requireRecord(1, "ann"));
+        ReleaseClaimCommand expiry =
+                new ReleaseClaimCommand(fixture.state().connections().requireRecord(1, "ann"));
         fixture.apply(new OpenConnectionCommand(1, "ann", true));
 
         assertThat(fixture.apply(expiry)).isFalse();
@@ -39,7 +41,9 @@ class ConnectionRecordsTest {
         fixture.apply(new PutClaimCommand(first));
         fixture.apply(new ReleaseClaimCommand(first));
 
-        assertThat(fixture.apply(new ReleaseClaimCommand(first))).as("a duplicate release").isFalse();
+        assertThat(fixture.apply(new ReleaseClaimCommand(first)))
+                .as("a duplicate release")
+                .isFalse();
         assertThatThrownBy(() -> fixture.apply(second)).isInstanceOf(BrokerException.class);
         fixture.apply(new ReleaseClaimCommand(first.with(State.DELETING)));
         assertThat(fixture.apply(second)).isTrue();
@@ -49,7 +53,8 @@ class ConnectionRecordsTest {
     void claimThatArrivesAfterTheCloseIsRefused() {
         fixture.apply(new ReleaseClaimCommand(1, State.HELD, Long.MAX_VALUE));
 
-        assertThatThrownBy(() -> fixture.apply(new PutClaimCommand(new Claim(2, 1, Kind.CLIENT_ID, "c", State.HELD, 0))))
+        assertThatThrownBy(
+                        () -> fixture.apply(new PutClaimCommand(new Claim(2, 1, Kind.CLIENT_ID, "c", State.HELD, 0))))
                 .hasMessageContaining("open a new connection");
     }
 }

@@ -1,5 +1,7 @@
 package io.mq.core.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.CommitOffsetCommand;
@@ -10,15 +12,18 @@ import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class DeleteSettledCommandTest {
 
     @Test
     void stopsAtAnOffsetThatTheProposerDidNotSee() throws IOException {
         StateFixture fixture = StateFixture.create();
-        PartitionId partition = fixture.apply(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, StateFixture.NOW)).topic().partition(0);
-        fixture.applyAndReveal(new AppendCommand(partition, ShardDataFixture.batch(List.of("a", "b", "c"), StateFixture.NOW)));
+        PartitionId partition = fixture.apply(
+                        new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, StateFixture.NOW))
+                .topic()
+                .partition(0);
+        fixture.applyAndReveal(
+                new AppendCommand(partition, ShardDataFixture.batch(List.of("a", "b", "c"), StateFixture.NOW)));
         fixture.apply(new CommitOffsetCommand("late", partition, 1, "", StateFixture.NOW));
 
         assertThat(fixture.apply(new DeleteSettledCommand(partition, 3))).isEqualTo(1);

@@ -1,6 +1,5 @@
 package io.mq.ejb.monitoring;
 
-import io.mq.core.message.Claim;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
@@ -13,6 +12,7 @@ import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.transaction.TransactionMonitor;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.Claim;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -108,13 +108,23 @@ final class StatusCollector implements MultiCollector {
 
     private void addConnections(List<MetricSnapshot> all) {
         List<Claim> claims = broker.connections().all().toList();
-        GaugeSnapshot.Builder held = GaugeSnapshot.builder().name("mq_claims").help("Connection records and the claims that they hold, by kind.");
+        GaugeSnapshot.Builder held = GaugeSnapshot.builder()
+                .name("mq_claims")
+                .help("Connection records and the claims that they hold, by kind.");
         for (Claim.Kind kind : Claim.Kind.values()) {
-            held.dataPoint(point(Labels.of("kind", kind.toString()), (double) claims.stream().filter(claim -> claim.isHeld() && claim.kind() == kind).count()));
+            held.dataPoint(point(Labels.of("kind", kind.toString()), (double) claims.stream()
+                    .filter(claim -> claim.isHeld() && claim.kind() == kind)
+                    .count()));
         }
         all.add(held.build());
-        all.add(gauge("mq_claims_deleting", "Released claims whose topic or group is not deleted yet.", (double) claims.stream().filter(claim -> claim.state() == Claim.State.DELETING).count()));
-        all.add(counter("mq_connections_expired", "Connection records that this node removed because their clients were gone.", broker.connections().expiredCount()));
+        all.add(gauge("mq_claims_deleting", "Released claims whose topic or group is not deleted yet.", (double)
+                claims.stream()
+                        .filter(claim -> claim.state() == Claim.State.DELETING)
+                        .count()));
+        all.add(counter(
+                "mq_connections_expired",
+                "Connection records that this node removed because their clients were gone.",
+                broker.connections().expiredCount()));
     }
 
     private static void addTier(List<MetricSnapshot> all, TierStatus tier) {

@@ -2,15 +2,15 @@ package io.mq.grpc.service;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.session.ConnectionSession;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.grpc.wire.Times;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import io.grpc.Status;
 import io.mq.proto.KeepConnectionRequest;
 import io.mq.proto.KeepConnectionResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Handles a KeepConnection call, one request at a time. Confined to the call's event loop. */
 final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionRequest> {
@@ -26,7 +26,11 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
 
     private boolean hasEnded;
 
-    private KeepConnectionStream(ServerCall<KeepConnectionRequest, KeepConnectionResponse> call, ConnectionSession session, Connections connections, Executor loop) {
+    private KeepConnectionStream(
+            ServerCall<KeepConnectionRequest, KeepConnectionResponse> call,
+            ConnectionSession session,
+            Connections connections,
+            Executor loop) {
         this.call = call;
         this.session = session;
         this.connections = connections;
@@ -34,7 +38,11 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
     }
 
     /** @param call must ignore a second close, as the calls of {@link LongLivedCalls} do */
-    static KeepConnectionStream start(ServerCall<KeepConnectionRequest, KeepConnectionResponse> call, ConnectionSession session, Connections connections, Executor loop) {
+    static KeepConnectionStream start(
+            ServerCall<KeepConnectionRequest, KeepConnectionResponse> call,
+            ConnectionSession session,
+            Connections connections,
+            Executor loop) {
         call.request(1);
         return new KeepConnectionStream(call, session, connections, loop);
     }
@@ -44,12 +52,16 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
         boolean isFirst = opened == null;
         if (isFirst) {
             id = request.getConnectionId();
-            opened = CompletableFuture.completedFuture(request.getResume()).thenCompose(isResume -> session.open(id, isResume));
+            opened = CompletableFuture.completedFuture(request.getResume())
+                    .thenCompose(isResume -> session.open(id, isResume));
         }
-        var unused = opened.thenAcceptAsync(epoch -> respond(epoch, isFirst), loop).exceptionallyAsync(failure -> {
-            StatusMapping.close(call, StatusMapping.toException(failure));
-            return null;
-        }, loop);
+        var unused = opened.thenAcceptAsync(epoch -> respond(epoch, isFirst), loop)
+                .exceptionallyAsync(
+                        failure -> {
+                            StatusMapping.close(call, StatusMapping.toException(failure));
+                            return null;
+                        },
+                        loop);
     }
 
     private void respond(long epoch, boolean isFirst) {
@@ -62,7 +74,9 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
         }
         // Drop the response if the client is not reading, so that none pile up.
         if (isFirst || call.isReady()) {
-            call.sendMessage(KeepConnectionResponse.newBuilder().setHeartbeatInterval(Times.toProto(connections.heartbeatInterval())).build());
+            call.sendMessage(KeepConnectionResponse.newBuilder()
+                    .setHeartbeatInterval(Times.toProto(connections.heartbeatInterval()))
+                    .build());
         }
         call.request(1);
     }

@@ -31,7 +31,8 @@ public final class TopicMessages {
                                 : Times.optional(
                                         "config.local_retention",
                                         config.hasLocalRetention(),
-                                        config.getLocalRetention()), config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty()));
+                                        config.getLocalRetention()),
+                        config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty()));
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {

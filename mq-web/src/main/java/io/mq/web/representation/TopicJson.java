@@ -48,8 +48,10 @@ public final class TopicJson {
             @Schema(description = "Whether retention keeps messages that a queue group has not settled")
             Boolean keepUnsettled,
 
-@Schema(description = "Whether a message is deleted once every group of the topic has settled or committed it. Without groups, nothing is kept unless keepUnsettled is true")
-Boolean deleteSettled,
+            @Schema(
+                    description =
+                            "Whether a message is deleted once every group of the topic has settled or committed it. Without groups, nothing is kept unless keepUnsettled is true")
+            Boolean deleteSettled,
 
             @Schema(
                     description =
@@ -72,7 +74,8 @@ Boolean deleteSettled,
                     .withLifetime(new Lifetime(
                             span("config.ttl", config.ttl),
                             Optional.ofNullable(config.keepUnsettled),
-                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan), Optional.ofNullable(config.deleteSettled)));
+                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan),
+                            Optional.ofNullable(config.deleteSettled)));
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -106,7 +109,8 @@ Boolean deleteSettled,
                             : null,
                     config.validateCompressed().orElse(null),
                     shown(config.lifetime().ttl()),
-                    config.lifetime().keepUnsettled().orElse(null), config.lifetime().deleteSettled().orElse(null),
+                    config.lifetime().keepUnsettled().orElse(null),
+                    config.lifetime().deleteSettled().orElse(null),
                     config.localRetention().map(DurationText::format).orElse(null));
         }
     }

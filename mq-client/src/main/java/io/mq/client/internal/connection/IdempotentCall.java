@@ -37,13 +37,18 @@ public final class IdempotentCall<Q, A> {
     /** Starts the call, and retries it until the client's deadline. */
     public static <Q, A> CompletableFuture<A> start(Connection connection, MethodDescriptor<Q, A> method, Q request) {
         long startNanos = System.nanoTime();
-        return start(connection, method, request, () -> System.nanoTime() - startNanos < connection.deadline().toNanos());
+        return start(
+                connection,
+                method,
+                request,
+                () -> System.nanoTime() - startNanos < connection.deadline().toNanos());
     }
 
     /** Makes the call and waits for its response. */
     public static <Q, A> A await(Connection connection, MethodDescriptor<Q, A> method, Q request) {
         // The last attempt may start just before the deadline, and has a deadline of its own.
-        return Waiting.on(start(connection, method, request), connection.deadline().multipliedBy(2), method.getBareMethodName());
+        return Waiting.on(
+                start(connection, method, request), connection.deadline().multipliedBy(2), method.getBareMethodName());
     }
 
     private void attempt(boolean mayHaveSucceeded) {
@@ -62,6 +67,8 @@ public final class IdempotentCall<Q, A> {
     }
 
     private static boolean isTransient(MqException why) {
-        return Errors.isRetryable(why.code()) && !why.reason().equals("LIMIT_REACHED") && !why.reason().equals("QUOTA_EXCEEDED");
+        return Errors.isRetryable(why.code())
+                && !why.reason().equals("LIMIT_REACHED")
+                && !why.reason().equals("QUOTA_EXCEEDED");
     }
 }

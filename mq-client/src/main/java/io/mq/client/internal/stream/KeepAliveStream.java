@@ -5,13 +5,13 @@ import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
-import io.mq.shaded.proto.MessageQueueServiceGrpc;
-import java.util.concurrent.CompletableFuture;
 import io.mq.proto.KeepConnectionRequest;
 import io.mq.proto.KeepConnectionResponse;
 import io.mq.shaded.io.grpc.ClientCall;
 import io.mq.shaded.io.grpc.Metadata;
 import io.mq.shaded.io.grpc.Status;
+import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Opens a connection record and keeps it alive with heartbeats. Confined to the event loop, except for {@link #start},
@@ -89,7 +89,10 @@ public final class KeepAliveStream implements ReconnectingStream.Owner<KeepAlive
             if (unanswered++ == UNANSWERED_MAX) {
                 stream.restart("the server stopped responding to heartbeats");
             } else {
-                grpc.sendMessage(KeepConnectionRequest.newBuilder().setConnectionId(id).setResume(wasOpened).build());
+                grpc.sendMessage(KeepConnectionRequest.newBuilder()
+                        .setConnectionId(id)
+                        .setResume(wasOpened)
+                        .build());
             }
         }
 
@@ -98,7 +101,8 @@ public final class KeepAliveStream implements ReconnectingStream.Owner<KeepAlive
             unanswered = 0;
             if (stream.currentCall() == this && !stream.isOpen()) {
                 wasOpened = true;
-                stream.opened(() -> heartbeats = connection.loop().every(Times.of(response.getHeartbeatInterval()), this::send));
+                stream.opened(() ->
+                        heartbeats = connection.loop().every(Times.of(response.getHeartbeatInterval()), this::send));
             }
         }
 

@@ -1,5 +1,7 @@
 package io.mq.core.broker.connection;
 
+import static io.mq.core.broker.connection.Destinations.done;
+
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.PutClaimCommand;
@@ -9,6 +11,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
+import io.mq.core.message.Claim.State;
 import io.mq.core.message.Names;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.ConnectionRecords;
@@ -22,9 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import static io.mq.core.broker.connection.Destinations.done;
-
-import io.mq.core.message.Claim.State;
 
 /**
  * Acquires and releases claims, and creates and deletes what they own. The operations on one name run one at a time.
@@ -47,7 +47,8 @@ public final class ClaimOperations {
     /** The last operation of each key that has one running or waiting. */
     private final Map<String, CompletableFuture<Void>> lastOperations = new ConcurrentHashMap<>();
 
-    ClaimOperations(Shards shards, Destinations destinations, Ownership ownership, Executor executor, RandomGenerator random) {
+    ClaimOperations(
+            Shards shards, Destinations destinations, Ownership ownership, Executor executor, RandomGenerator random) {
         this.shards = shards;
         this.journal = shards.catalog().journal();
         this.records = shards.catalog().state().connections();
@@ -60,12 +61,15 @@ public final class ClaimOperations {
     /** Stores the claim, and creates its topic and group if they are missing. Idempotent. */
     public CompletableFuture<Void> acquire(Requester requester, ClaimRequest request) {
         Claim claim = request.claim();
-        return inTurn(claim.key(), () -> makeWay(requester, request)
-                .thenCompose(free -> journal.submit(new PutClaimCommand(claim)))
-                .thenCompose(isNew -> done().thenComposeAsync(stored -> destinations.create(requester, request), executor)
-                        .exceptionallyCompose(failure -> (isNew ? releaseNow(claim) : done())
-                                .exceptionally(leftToClient -> null)
-                                .thenCompose(released -> CompletableFuture.failedFuture(failure)))));
+        return inTurn(
+                claim.key(),
+                () -> makeWay(requester, request)
+                        .thenCompose(free -> journal.submit(new PutClaimCommand(claim)))
+                        .thenCompose(isNew -> done().thenComposeAsync(
+                                        stored -> destinations.create(requester, request), executor)
+                                .exceptionallyCompose(failure -> (isNew ? releaseNow(claim) : done())
+                                        .exceptionally(leftToClient -> null)
+                                        .thenCompose(released -> CompletableFuture.failedFuture(failure)))));
     }
 
     /** Checks the request against what exists, and deletes a durable subscription that it replaces. */
@@ -86,7 +90,8 @@ public final class ClaimOperations {
             if (claim.kind().isDurable() ? differs : exists(claim)) {
                 throw BrokerException.of(
                         Reason.SUBSCRIPTION_IN_USE,
-                        "'%s' already exists for another purpose; delete it or use another name".formatted(claim.name()));
+                        "'%s' already exists for another purpose; delete it or use another name"
+                                .formatted(claim.name()));
             }
             return done();
         }
@@ -108,15 +113,19 @@ public final class ClaimOperations {
         Catalog catalog = shards.catalog().state().catalog();
         return shards.state().hasGroup(claim.name())
                 || (Claim.isTemporaryName(claim.name())
-                        && catalog.find(claim.name()).or(() -> catalog.find(claim.name() + Names.DEAD_LETTER_SUFFIX)).isPresent());
+                        && catalog.find(claim.name())
+                                .or(() -> catalog.find(claim.name() + Names.DEAD_LETTER_SUFFIX))
+                                .isPresent());
     }
 
     /** Releases a claim, and completes when what it owned is deleted. Idempotent. */
     public CompletableFuture<Void> release(String user, long connection, long id) {
-        return caughtUp().thenCompose(upToDate -> records.find(id)
-                .filter(claim -> claim.connection() == connection && id != connection && isOpen(connection, user))
-                .map(claim -> inTurn(claim.key(), () -> releaseNow(claim.with(State.HELD))))
-                .orElseGet(Destinations::done));
+        return caughtUp()
+                .thenCompose(upToDate -> records.find(id)
+                        .filter(claim ->
+                                claim.connection() == connection && id != connection && isOpen(connection, user))
+                        .map(claim -> inTurn(claim.key(), () -> releaseNow(claim.with(State.HELD))))
+                        .orElseGet(Destinations::done));
     }
 
     private CompletableFuture<Void> releaseNow(Claim claim) {
@@ -164,7 +173,8 @@ public final class ClaimOperations {
     }
 
     private boolean isLeftover(Claim claim) {
-        return claim.state() == State.DELETING || (claim.state() == State.INACTIVE && !shards.state().hasGroup(claim.name()));
+        return claim.state() == State.DELETING
+                || (claim.state() == State.INACTIVE && !shards.state().hasGroup(claim.name()));
     }
 
     private CompletableFuture<Void> removeLeftover(String key) {
@@ -187,9 +197,11 @@ public final class ClaimOperations {
                 .thenCompose(turn -> caughtUp())
                 .thenCompose(upToDate -> removeLeftover(key))
                 .thenComposeAsync(removed -> operation.get(), executor)
-                .whenCompleteAsync((result, failure) -> {
-                    lastOperations.remove(key, ended);
-                    ended.complete(null);
-                }, executor);
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            lastOperations.remove(key, ended);
+                            ended.complete(null);
+                        },
+                        executor);
     }
 }

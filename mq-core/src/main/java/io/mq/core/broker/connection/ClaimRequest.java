@@ -16,7 +16,8 @@ import io.mq.core.message.Packer;
 public record ClaimRequest(Claim claim, String topic, GroupSettings.Change settings) {
 
     /** Validates the fields of an {@code AcquireClaim} call, which proto/mq.proto describes. */
-    public static ClaimRequest of(long connection, long id, Claim.Kind kind, String name, String topic, String selector, int maxAttempts) {
+    public static ClaimRequest of(
+            long connection, long id, Claim.Kind kind, String name, String topic, String selector, int maxAttempts) {
         if (id == 0) {
             throw Bounds.invalid("claim_id", "must be a random number other than 0");
         }
@@ -24,8 +25,11 @@ public record ClaimRequest(Claim claim, String topic, GroupSettings.Change setti
             throw Bounds.invalid(topic.isEmpty() ? "selector" : "topic", "is allowed only for a subscription");
         }
         Claim claim = new Claim(id, connection, kind, name(id, kind, name), Claim.State.HELD, 0);
-        String filter = selector.isBlank() ? "" : Filter.parse(Packer.asStored("jms:" + selector)).text();
-        return new ClaimRequest(claim, kind.hasTopic() ? claim.name() : topic, Destinations.settings(filter, maxAttempts));
+        String filter = selector.isBlank()
+                ? ""
+                : Filter.parse(Packer.asStored("jms:" + selector)).text();
+        return new ClaimRequest(
+                claim, kind.hasTopic() ? claim.name() : topic, Destinations.settings(filter, maxAttempts));
     }
 
     private static String name(long id, Claim.Kind kind, String given) {

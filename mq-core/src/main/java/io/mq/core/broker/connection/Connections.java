@@ -47,7 +47,9 @@ public final class Connections {
     public record Config(Duration grace, Duration timeout) {
 
         public static Config from(Configuration configuration) {
-            return new Config(configuration.get(DeliverySettings.CONNECTION_GRACE), configuration.get(DeliverySettings.CONNECTION_TIMEOUT));
+            return new Config(
+                    configuration.get(DeliverySettings.CONNECTION_GRACE),
+                    configuration.get(DeliverySettings.CONNECTION_TIMEOUT));
         }
     }
 
@@ -76,7 +78,13 @@ public final class Connections {
     private CompletableFuture<Void> expiry = Destinations.done();
     private CompletableFuture<Void> cleanup = Destinations.done();
 
-    public Connections(Config config, Shards shards, FeatureLevelUpgrader levels, Destinations destinations, Executor executor, BrokerPlatform platform) {
+    public Connections(
+            Config config,
+            Shards shards,
+            FeatureLevelUpgrader levels,
+            Destinations destinations,
+            Executor executor,
+            BrokerPlatform platform) {
         this.config = config;
         this.shards = shards;
         this.records = shards.catalog().state().connections();
@@ -90,7 +98,9 @@ public final class Connections {
 
     public void startOn(ScheduledExecutorService scheduler) {
         shards.catalog().leadership().onChange(deadlines::clear);
-        BrokerMaintenance.repeat(scheduler, "review of connections", Duration.ofMillis(250), this::review);
+        BrokerMaintenance.repeat(scheduler, "review of connections", Duration.ofMillis(250), () -> {
+            var unused = review();
+        });
     }
 
     public Destinations destinations() {
@@ -116,15 +126,20 @@ public final class Connections {
             throw Bounds.invalid("connection_id", "must be a random number other than 0");
         }
         // The attempt shows that the client is alive, even if the journal refuses the command.
-        records.findRecord(id).filter(record -> record.name().equals(user)).ifPresent(record -> expireAfter(id, record.epoch(), config.timeout));
-        return levels.raiseIfNew().thenCompose(raised -> shards.catalog().journal().submit(new OpenConnectionCommand(id, user, isResume)));
+        records.findRecord(id)
+                .filter(record -> record.name().equals(user))
+                .ifPresent(record -> expireAfter(id, record.epoch(), config.timeout));
+        return levels.raiseIfNew()
+                .thenCompose(
+                        raised -> shards.catalog().journal().submit(new OpenConnectionCommand(id, user, isResume)));
     }
 
     /** @throws BrokerException if the stream must end. The client then resumes the record, or learns that it is lost. */
     public void heartbeat(long id, long epoch) {
         requireLeading(shards);
         if (records.findRecord(id).filter(record -> record.epoch() == epoch).isEmpty()) {
-            throw BrokerException.notLeading("this stream no longer keeps its connection record alive; resume the record");
+            throw BrokerException.notLeading(
+                    "this stream no longer keeps its connection record alive; resume the record");
         }
         expireAfter(id, epoch, config.timeout);
     }
@@ -134,7 +149,10 @@ public final class Connections {
     }
 
     private void expireAfter(long id, long epoch, Duration delay) {
-        deadlines.merge(id, new Deadline(epoch, uptimeNanos.get() + delay.toNanos()), (old, next) -> old.epoch > epoch ? old : next);
+        deadlines.merge(
+                id,
+                new Deadline(epoch, uptimeNanos.get() + delay.toNanos()),
+                (old, next) -> old.epoch > epoch ? old : next);
     }
 
     static void requireLeading(Shards shards) {
@@ -181,13 +199,20 @@ public final class Connections {
 
     private CompletableFuture<Void> expire(Claim record) {
         long held = records.of(record.id()).stream().filter(Claim::isHeld).count() - 1;
-        return shards.catalog().journal().submit(new ReleaseClaimCommand(record)).thenAccept(isExpired -> {
-            if (isExpired) {
-                expired.increment();
-                LOG.log(Level.INFO, "Connection {0} of user ''{1}'' expired because its client is gone; claims released: {2}",
-                        Claim.format(record.id()), record.name(), held);
-            }
-        });
+        return shards.catalog()
+                .journal()
+                .submit(new ReleaseClaimCommand(record))
+                .thenAccept(isExpired -> {
+                    if (isExpired) {
+                        expired.increment();
+                        LOG.log(
+                                Level.INFO,
+                                "Connection {0} of user ''{1}'' expired because its client is gone; claims released: {2}",
+                                Claim.format(record.id()),
+                                record.name(),
+                                held);
+                    }
+                });
     }
 
     /** Returns all records and claims of the cluster. */

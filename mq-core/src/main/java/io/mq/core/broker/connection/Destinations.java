@@ -1,9 +1,5 @@
 package io.mq.core.broker.connection;
 
-import io.mq.core.command.ExpireProducersCommand;
-import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
@@ -13,6 +9,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -24,8 +21,11 @@ import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.StateView;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Creates and deletes the topics and groups of queues and subscriptions. Thread-safe and non-blocking. */
 public final class Destinations {
@@ -71,7 +71,8 @@ public final class Destinations {
      *
      * @param queue the settings of a queue's new group; empty for a topic
      */
-    public CompletableFuture<Void> ensure(Requester requester, String name, Optional<GroupSettings.Change> queue, boolean mayCreate) {
+    public CompletableFuture<Void> ensure(
+            Requester requester, String name, Optional<GroupSettings.Change> queue, boolean mayCreate) {
         Names.requireValid("name", name, Names.CHARS_MAX - Names.DEAD_LETTER_SUFFIX.length());
         boolean isTemporary = Claim.isTemporaryName(name);
         boolean needsGroup = queue.isPresent() && !isTemporary;
@@ -87,8 +88,10 @@ public final class Destinations {
     /** A producer who may not create the group can do without it, if the topic keeps its messages for the group. */
     private CompletableFuture<Void> completeQueue(Requester requester, Topic topic, GroupSettings.Change settings) {
         Lifetime lifetime = topic.config().lifetime();
-        boolean keepsMessages = !lifetime.deleteSettled().orElse(false) || lifetime.keepUnsettled().orElse(false);
-        return done().thenCompose(ready -> createGroup(requester, topic.name(), topic, settings, StartPosition.EARLIEST))
+        boolean keepsMessages = !lifetime.deleteSettled().orElse(false)
+                || lifetime.keepUnsettled().orElse(false);
+        return done().thenCompose(
+                        ready -> createGroup(requester, topic.name(), topic, settings, StartPosition.EARLIEST))
                 .exceptionallyCompose(failure -> keepsMessages && Failures.hasReason(failure, Reason.PERMISSION_DENIED)
                         ? done()
                         : CompletableFuture.failedFuture(failure));
@@ -110,8 +113,11 @@ public final class Destinations {
             return done();
         }
         // With keep_unsettled, a queue keeps its messages even while its group is missing.
-        Lifetime lifetime = new Lifetime(Optional.empty(), isQueue ? Optional.of(true) : Optional.empty(), Optional.empty(), Optional.of(true));
-        return requester.createTopic(name, TopicConfig.DEFAULTS.withLifetime(lifetime)).thenCompose(created -> caughtUpIfSharded());
+        Lifetime lifetime = new Lifetime(
+                Optional.empty(), isQueue ? Optional.of(true) : Optional.empty(), Optional.empty(), Optional.of(true));
+        return requester
+                .createTopic(name, TopicConfig.DEFAULTS.withLifetime(lifetime))
+                .thenCompose(created -> caughtUpIfSharded());
     }
 
     /** Another node may lead a shard, so a command can be committed there before this node has applied it. */
@@ -123,15 +129,20 @@ public final class Destinations {
         return state.settings(group).isQueue() && state.hasOffsetsInAllPartitions(group, topic);
     }
 
-    private CompletableFuture<Void> createGroup(Requester requester, String group, Topic topic, GroupSettings.Change settings, StartPosition start) {
+    private CompletableFuture<Void> createGroup(
+            Requester requester, String group, Topic topic, GroupSettings.Change settings, StartPosition start) {
         if (reads(group, topic)) {
             return done();
         }
         GroupConfigurer.requireDeadLetterName(topic);
         return requester
-                .createGroup(group, settings, topic.name(), () -> state.hasGroup(group)
-                        ? groups.configurer().requireQueue(group)
-                        : groups.configurer().alter(group, settings))
+                .createGroup(
+                        group,
+                        settings,
+                        topic.name(),
+                        () -> state.hasGroup(group)
+                                ? groups.configurer().requireQueue(group)
+                                : groups.configurer().alter(group, settings))
                 .thenCompose(configured -> starter.begin(group, topic, start, stored -> {}));
     }
 
@@ -142,12 +153,14 @@ public final class Destinations {
         return state.hasGroup(group)
                 && (!settings.isQueue()
                         || !settings.filter().equals(request.settings().filter().orElse(""))
-                        || state.topicsOf(group).stream().anyMatch(topic -> !topic.name().equals(request.topic())));
+                        || state.topicsOf(group).stream()
+                                .anyMatch(topic -> !topic.name().equals(request.topic())));
     }
 
     /** Throws if the group is missing, or has a member on this node that uses no claim. */
     void requireDeletable(String group) {
-        if (groups.describe(group).members().stream().anyMatch(member -> Claim.idIn(member.consumerId()).isEmpty())) {
+        if (groups.describe(group).members().stream()
+                .anyMatch(member -> Claim.idIn(member.consumerId()).isEmpty())) {
             throw Groups.hasMembers(group);
         }
     }
@@ -156,40 +169,54 @@ public final class Destinations {
     CompletableFuture<Void> delete(Claim claim) {
         String name = claim.name();
         // Delete the dead-letter topic second, because it can be created for as long as its origin exists.
-        return (claim.kind().hasTopic() ? deleteTopic(name).thenCompose(deleted -> deleteTopic(name + Names.DEAD_LETTER_SUFFIX)) : done())
+        return (claim.kind().hasTopic()
+                        ? deleteTopic(name).thenCompose(deleted -> deleteTopic(name + Names.DEAD_LETTER_SUFFIX))
+                        : done())
                 .thenCompose(deleted -> claim.kind().hasGroup() ? deleteGroup(name) : done());
     }
 
     private CompletableFuture<Void> deleteTopic(String name) {
         Optional<Topic> topic = shards.catalog().state().catalog().find(name);
-if (topic.isEmpty()) {
-return done();
-}
-List<Long> producers = shards.all().stream().flatMap(shard -> shard.state().producers().producersOf(topic.get().id())).distinct().toList();
-return topics.delete(name).thenCompose(deleted -> caughtUpIfSharded())
-.thenCompose(upToDate -> CompletableFuture.allOf(producers.stream().flatMap(this::expireIfUnused).toArray(CompletableFuture[]::new)));
-}
+        if (topic.isEmpty()) {
+            return done();
+        }
+        List<Long> producers = shards.all().stream()
+                .flatMap(shard ->
+                        shard.state().producers().producersOf(topic.get().id()))
+                .distinct()
+                .toList();
+        return topics.delete(name)
+                .thenCompose(deleted -> caughtUpIfSharded())
+                .thenCompose(upToDate -> CompletableFuture.allOf(
+                        producers.stream().flatMap(this::expireIfUnused).toArray(CompletableFuture[]::new)));
+    }
 
-/** Producers are normally kept for days, so one for each reply queue would exhaust their limit. */
-private Stream<CompletableFuture<?>> expireIfUnused(long producer) {
-if (shards.all().stream().anyMatch(shard -> shard.state().producers().hasSequences(producer))) {
-return Stream.empty();
-}
-return shards.all().stream().flatMap(shard -> shard.state().producers().find(producer).stream()
-.map(known -> new ExpireProducersCommand(List.of(producer), Instant.ofEpochMilli(known.lastUsedMillis() + 1)))
-.map(shard.journal()::submit));
-}
+    /** Producers are normally kept for days, so one for each reply queue would exhaust their limit. */
+    private Stream<CompletableFuture<?>> expireIfUnused(long producer) {
+        if (shards.all().stream().anyMatch(shard -> shard.state().producers().hasSequences(producer))) {
+            return Stream.empty();
+        }
+        return shards.all().stream()
+                .flatMap(shard -> shard.state().producers().find(producer).stream()
+                        .map(known -> new ExpireProducersCommand(
+                                List.of(producer), Instant.ofEpochMilli(known.lastUsedMillis() + 1)))
+                        .map(shard.journal()::submit));
+    }
 
     private CompletableFuture<Void> deleteGroup(String group) {
         Shard catalog = shards.catalog();
         // Delete the settings first. While they exist, the group's coordinator restores offsets that are missing.
-        return catalog.journal().submit(new DeleteGroupCommand(group))
+        return catalog.journal()
+                .submit(new DeleteGroupCommand(group))
                 .thenCompose(deleted -> CompletableFuture.allOf(shards.others().stream()
                         .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
                         .toArray(CompletableFuture[]::new)))
-                .thenCompose(deleted -> catalog.state().access().policy().filterScope(group).isPresent()
-                        ? catalog.journal().submit(new DeleteAccessEntryCommand(new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, group)))
-                        : CompletableFuture.completedFuture(false))
+                .thenCompose(deleted ->
+                        catalog.state().access().policy().filterScope(group).isPresent()
+                                ? catalog.journal()
+                                        .submit(new DeleteAccessEntryCommand(
+                                                new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, group)))
+                                : CompletableFuture.completedFuture(false))
                 .thenCompose(deleted -> caughtUpIfSharded());
     }
 

@@ -1,15 +1,11 @@
 package io.mq.core.broker.connection;
 
-import io.mq.core.broker.shard.Shards;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Names;
 import io.mq.core.state.ConnectionRecords;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /**
  * Decides who may consume a temporary destination or a subscription. A consumer names its claim in its consumer id,
@@ -20,7 +16,7 @@ public final class Ownership {
     private final ConnectionRecords records;
 
     Ownership(ConnectionRecords records) {
-this.records = records;
+        this.records = records;
     }
 
     /** @throws BrokerException {@link Reason#NOT_OWNER}, or {@link Reason#CONNECTION_LOST} if the claim has ended */
@@ -49,7 +45,9 @@ this.records = records;
 
     /** Throws if the topic is a temporary one of another connection. */
     void requireSubscriber(String topic, long connection) {
-        if (records.findAny(topic).filter(claim -> claim.kind().hasTopic() && claim.connection() != connection).isPresent()) {
+        if (records.findAny(topic)
+                .filter(claim -> claim.kind().hasTopic() && claim.connection() != connection)
+                .isPresent()) {
             throw notOwner(topic);
         }
     }
@@ -66,7 +64,9 @@ this.records = records;
         String origin = Names.originOfDeadLetters(name).orElse(name);
         return Claim.isTemporaryName(origin)
                 && records.findAny(origin)
-                        .filter(claim -> !records.findRecord(claim.connection()).map(Claim::name).equals(Optional.of(user)))
+                        .filter(claim -> !records.findRecord(claim.connection())
+                                .map(Claim::name)
+                                .equals(Optional.of(user)))
                         .isPresent();
     }
 }

@@ -14,7 +14,8 @@ public interface Requester {
     CompletableFuture<?> createTopic(String name, TopicConfig config);
 
     /** Runs {@code creation} if the caller may add the topic to a group with these settings. */
-    <T> CompletableFuture<T> createGroup(String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation);
+    <T> CompletableFuture<T> createGroup(
+            String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation);
 
     /** Runs {@code deletion} if the caller may delete the group. */
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion);

@@ -1,12 +1,12 @@
 package io.mq.core.broker.maintenance;
 
-import io.mq.core.command.Command;
-import io.mq.core.command.DeleteSettledCommand;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.DeleteSettledCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
@@ -56,7 +56,7 @@ final class RetentionEnforcer {
     }
 
     void enforce() {
-SettledOffsets settled = new SettledOffsets(shards.state());
+        SettledOffsets settled = new SettledOffsets(shards.state());
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
@@ -64,11 +64,10 @@ SettledOffsets settled = new SettledOffsets(shards.state());
                         continue;
                     }
                     topic.logs()
-                            .forEach(id ->
-                                    shard.state().logs().find(id).ifPresent(log -> {
-enforce(shard, topic, id, log);
-deleteSettled(shard, id, log, settled.of(topic, id, log));
-}));
+                            .forEach(id -> shard.state().logs().find(id).ifPresent(log -> {
+                                enforce(shard, topic, id, log);
+                                deleteSettled(shard, id, log, settled.of(topic, id, log));
+                            }));
                 }
             }
         }
@@ -139,12 +138,13 @@ deleteSettled(shard, id, log, settled.of(topic, id, log));
     }
 
     private static void deleteSettled(Shard shard, PartitionId id, SegmentLog log, long settled) {
-if (settled > log.start() && shard.state().backlogs().using(id).stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
-submit(shard, id, new DeleteSettledCommand(id, settled));
-}
-}
+        if (settled > log.start()
+                && shard.state().backlogs().using(id).stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
+            submit(shard, id, new DeleteSettledCommand(id, settled));
+        }
+    }
 
-private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
+    private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
         List<Backlog> users = shard.state().backlogs().using(id);
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
@@ -211,10 +211,10 @@ private void release(Shard shard, PartitionId id, SegmentLog log, long newStart)
     }
 
     private static void advance(Shard shard, PartitionId id, long newStart) {
-submit(shard, id, new AdvanceLogStartCommand(id, newStart));
-}
+        submit(shard, id, new AdvanceLogStartCommand(id, newStart));
+    }
 
-private static void submit(Shard shard, PartitionId id, Command<?> command) {
+    private static void submit(Shard shard, PartitionId id, Command<?> command) {
         var unused = shard.journal()
                 .submit(command)
                 .thenRun(shard.data().checkpointer()::requestCheckpoint)

@@ -31,12 +31,14 @@ final class SettledOffsets {
             return 0;
         }
         List<String> groups = groupsOf(topic);
-        if (lifetime.keepUnsettled().orElse(false) && groups.stream().noneMatch(group -> state.settings(group).isQueue())) {
+        if (lifetime.keepUnsettled().orElse(false)
+                && groups.stream().noneMatch(group -> state.settings(group).isQueue())) {
             return 0;
         }
         // A group has no offset yet in a partition that was just added, and will read it from the start.
         return groups.stream()
-                .mapToLong(group -> state.offset(group, partition).map(GroupOffset::offset).orElse(0L))
+                .mapToLong(group ->
+                        state.offset(group, partition).map(GroupOffset::offset).orElse(0L))
                 .reduce(log.end(), Math::min);
     }
 
@@ -44,7 +46,10 @@ final class SettledOffsets {
         if (groupsByTopic == null) {
             groupsByTopic = new HashMap<>();
             for (String group : state.groups()) {
-                state.topicsOf(group).forEach(read -> groupsByTopic.computeIfAbsent(read.id(), id -> new ArrayList<>()).add(group));
+                state.topicsOf(group)
+                        .forEach(read -> groupsByTopic
+                                .computeIfAbsent(read.id(), id -> new ArrayList<>())
+                                .add(group));
             }
         }
         return groupsByTopic.getOrDefault(topic.id(), List.of());

@@ -1,5 +1,8 @@
 package io.mq.core.broker.connection;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mq.core.access.Caller;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
@@ -26,9 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 class ConnectionExpiryTest {
 
@@ -40,7 +40,10 @@ class ConnectionExpiryTest {
     @BeforeEach
     void start(@TempDir Path directory) {
         leadership.update(true, Optional.empty());
-        fixture = new BrokerFixture(directory).ledBy(leadership).set("mq.connections.grace", "10m").set("mq.connections.timeout", "1h");
+        fixture = new BrokerFixture(directory)
+                .ledBy(leadership)
+                .set("mq.connections.grace", "10m")
+                .set("mq.connections.timeout", "1h");
         Broker broker = fixture.start();
         connections = broker.connections();
         ConnectionSession session = new Sessions(
@@ -50,9 +53,12 @@ class ConnectionExpiryTest {
                         ExternalUsers.NONE,
                         Audit.NONE,
                         SessionPlatform.real())
-                .signIn(new Credentials(Optional.empty(), List.of(), "127.0.0.1")).join().connections();
+                .signIn(new Credentials(Optional.empty(), List.of(), "127.0.0.1"))
+                .join()
+                .connections();
         epoch = session.open(1, false).join();
-        session.acquire(ClaimRequest.of(1, 2, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0)).join();
+        session.acquire(ClaimRequest.of(1, 2, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0))
+                .join();
         connections.heartbeat(1, epoch);
     }
 
@@ -99,7 +105,8 @@ class ConnectionExpiryTest {
 
     @Test
     void endOfAReplacedStreamIsIgnored() {
-        connections.heartbeat(1, connections.open(Caller.UNKNOWN.name(), 1, true).join());
+        connections.heartbeat(
+                1, connections.open(Caller.UNKNOWN.name(), 1, true).join());
         connections.streamEnded(1, epoch);
         assertKeptFor(50);
     }
@@ -132,8 +139,11 @@ class ConnectionExpiryTest {
 
     @Test
     void interruptedDeletionIsFinishedAfterARestart() throws IOException {
-        fixture.broker().topics().beforeDeletion(topic -> CompletableFuture.failedFuture(BrokerException.notLeading("test")));
-        assertThatThrownBy(connections.claims().close(Caller.UNKNOWN.name(), 1)::join).hasMessageContaining("test");
+        fixture.broker()
+                .topics()
+                .beforeDeletion(topic -> CompletableFuture.failedFuture(BrokerException.notLeading("test")));
+        assertThatThrownBy(connections.claims().close(Caller.UNKNOWN.name(), 1)::join)
+                .hasMessageContaining("test");
         connections = fixture.restart().connections();
         assertGoneAfter(1);
     }
