@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Runs the real broker and its gRPC server in this process. The port stays the same across restarts. */
-final class RealBroker {
+public final class RealBroker {
 
     private final InMemoryCheckpointStore checkpoints = new InMemoryCheckpointStore();
     private final Path directory;
@@ -33,11 +33,11 @@ final class RealBroker {
     private GrpcServer server;
     private int port;
 
-    RealBroker(Path directory) {
+    public RealBroker(Path directory) {
         this.directory = directory;
     }
 
-    void start() {
+    public void start() {
         Map<String, String> settings = Map.of(
                 NodeSettings.DATA_DIR.key(), directory.toString(),
                 NodeSettings.ADDR.key(), "127.0.0.1:" + port,
@@ -59,7 +59,7 @@ final class RealBroker {
         port = server.addresses().get(0).getPort();
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -67,7 +67,7 @@ final class RealBroker {
         return broker;
     }
 
-    void stop() throws IOException {
+    public void stop() throws IOException {
         server.close();
         broker.close();
     }
