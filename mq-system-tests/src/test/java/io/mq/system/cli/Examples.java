@@ -35,6 +35,9 @@ final class Examples {
     /** Matches the commands that the launcher script runs from the server's jar. The CLI only checks their syntax. */
     private static final Pattern OFFLINE = Pattern.compile("mq snapshot .*--store-url .*");
 
+    /** Matches the commands that need a prepared transaction, which the CLI cannot create. */
+    private static final Pattern FOR_PREPARED = Pattern.compile("mq transaction (commit|rollback|forget) .*");
+
     private final TestShell mq;
     private final String url;
     private final Map<String, String> ids = new HashMap<>();
@@ -68,6 +71,10 @@ final class Examples {
         }
         if (OFFLINE.matcher(line).matches()) {
             assertThat(result.failed(2)).contains("must be the first arguments");
+            return;
+        }
+        if (FOR_PREPARED.matcher(line).matches()) {
+            assertThat(result.failed(1)).contains("transaction");
             return;
         }
         if (FOR_CLUSTERS.matcher(line).matches()) {
