@@ -169,7 +169,8 @@ public final class ResourceManager {
         } catch (MqException e) {
             if (!e.reason().equals(Reasons.TRANSACTION_NOT_FOUND)) {
                 // Payara repeats a decision only after XA_RETRY.
-                throw XaErrors.of(TransactionCalls.isWorthRepeating(e) ? XAException.XA_RETRY : XAException.XAER_RMFAIL, e);
+                throw XaErrors.of(
+                        TransactionCalls.isWorthRepeating(e) ? XAException.XA_RETRY : XAException.XAER_RMFAIL, e);
             }
             if (!unconfirmed.contains(sent)) {
                 branches.remove(id);
@@ -238,7 +239,8 @@ public final class ResourceManager {
             try {
                 return calls.retrying(() -> calls.call(MessageQueueServiceGrpc.getListTransactionsMethod(), request));
             } catch (MqException e) {
-                if (!TransactionCalls.isWorthRepeating(e) || Thread.currentThread().isInterrupted()) {
+                if (!TransactionCalls.isWorthRepeating(e)
+                        || Thread.currentThread().isInterrupted()) {
                     throw XaErrors.of(XAException.XAER_RMFAIL, e);
                 }
                 LOG.log(Level.WARNING, "XA recovery is waiting for the broker: {0}", e.getMessage());
