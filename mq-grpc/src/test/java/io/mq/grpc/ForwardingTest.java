@@ -17,21 +17,30 @@ import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.error.Reason;
 import io.mq.grpc.forward.Forwarding;
 import io.mq.grpc.wire.Times;
+import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.AckMode;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
+import io.mq.proto.DecideTransactionRequest;
 import io.mq.proto.FetchRequest;
+import io.mq.proto.ForgetTransactionRequest;
 import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
+import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.StartPosition;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionId;
+import io.mq.proto.TransactionPublish;
+import io.mq.proto.TransactionState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -103,6 +112,40 @@ class ForwardingTest {
                                 .build())
                         .getBatchesCount())
                 .isPositive();
+    }
+
+    @Test
+    void transactionCallsAreForwardedToLeader() {
+        MessageQueueServiceBlockingStub queue = follower.queue();
+        TransactionId id =
+                TransactionId.newBuilder().setTransactorId(1).setSequence(1).build();
+        TransactionPublish large = TransactionPublish.newBuilder()
+                .setTopic("t")
+                .setBatch(ProducedBatches.of("x".repeat(500_000)))
+                .build();
+
+        queue.transact(
+                TransactRequest.newBuilder().setId(id).addPublishes(large).build());
+        assertThat(queue.abortTransaction(
+                                AbortTransactionRequest.newBuilder().setId(id).build())
+                        .getState())
+                .isEqualTo(TransactionState.TRANSACTION_COMMITTED);
+        queue.prepareTransaction(PrepareTransactionRequest.newBuilder()
+                .setXid("x")
+                .addPublishes(large)
+                .build());
+        assertThat(queue.listTransactions(ListTransactionsRequest.getDefaultInstance())
+                        .getTransactionsList())
+                .hasSize(1);
+        queue.decideTransaction(DecideTransactionRequest.newBuilder()
+                .setXid("x")
+                .setDecision(DecideTransactionRequest.Decision.COMMIT)
+                .setForce(true)
+                .build());
+        queue.forgetTransaction(
+                ForgetTransactionRequest.newBuilder().setXid("x").build());
+
+        assertThat(leader.subscribe(Requests.reader("t")).await(2)).hasSize(2);
     }
 
     @Test

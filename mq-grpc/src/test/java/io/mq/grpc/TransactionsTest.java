@@ -11,6 +11,7 @@ import io.mq.grpc.wire.RequestAddress;
 import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
+import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.Assigned;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.ConsumeInit;
@@ -26,6 +27,7 @@ import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.Record;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.StartPosition;
+import io.mq.proto.TopicConfig;
 import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactResponse;
 import io.mq.proto.TransactionAcks;
@@ -200,7 +202,8 @@ class TransactionsTest {
         consumer.init(
                 ConsumeInit.newBuilder().addTopics("in").setConsumerGroup("g").build());
         Assigned assigned = consumer.nextAssigned();
-        call(result().addOffsets(offset(1).setGeneration(assigned.getGeneration())));
+        call(result().addOffsets(
+                        offset(1).setGeneration(assigned.getGeneration()).setFirstOffset(0)));
         call(result().addOffsets(offset(2)));
 
         var sought = server.queue()
@@ -211,7 +214,9 @@ class TransactionsTest {
                         .build());
 
         assertThat(sought.getPartitions(0).getOffsetBefore()).isEqualTo(2);
-        assertThatCall(() -> call(result().addOffsets(offset(2).setGeneration(assigned.getGeneration()))))
+        assertThatCall(() -> call(result().addOffsets(offset(2)
+                        .setGeneration(assigned.getGeneration())
+                        .setFirstOffset(1))))
                 .hasReason(Reason.COMMIT_FENCED);
         assertThatCall(() -> call(result().addOffsets(offset(2)))).hasReason(Reason.COMMIT_FENCED);
         assertThat(output()).hasSize(2);
@@ -258,6 +263,10 @@ class TransactionsTest {
         assertThatCall(() ->
                         call(result().addOffsets(offset(1)).addOffsets(offset(1).setConsumerGroup("h"))))
                 .hasFieldViolation("offsets");
+        assertThatCall(() -> call(result().addOffsets(offset(1).setGeneration(1))))
+                .hasFieldViolation("first_offset");
+        assertThatCall(() -> call(result().addOffsets(offset(1).setFirstOffset(2))))
+                .hasFieldViolation("first_offset");
         assertThatCall(() -> call(result().setId(id(0)))).hasFieldViolation("sequence");
         assertThatCall(() -> call(TransactRequest.newBuilder())).hasFieldViolation("request");
         assertThatCall(() -> call(prepare("two words"))).hasFieldViolation("xid");
@@ -307,5 +316,48 @@ class TransactionsTest {
         server.queue().forgetTransaction(forget);
         assertThat(list()).isEmpty();
         assertThat(output()).isEmpty();
+    }
+
+    @Test
+    void rollbackDoesNotClaimToHaveUndoneACommit() {
+        call(prepare("x").setId(id(1)));
+        call(decision("x", Decision.COMMIT));
+
+        assertThat(call(decision("x", Decision.ROLLBACK).setPrepareId(id(1))))
+                .isEqualTo(TransactionState.TRANSACTION_COMMITTED);
+    }
+
+    @Test
+    void rollbackWithAnInvalidXidFencesNothing() {
+        assertThatCall(() -> call(decision("two words", Decision.ROLLBACK).setPrepareId(id(1))))
+                .hasFieldViolation("xid");
+
+        call(prepare("x").setId(id(1)));
+    }
+
+    @Test
+    void batchesThatTheBrokerDecompressesCountWithTheirFullSize() {
+        server.queue()
+                .alterTopic(AlterTopicRequest.newBuilder()
+                        .setName("out")
+                        .setConfig(TopicConfig.newBuilder().setValidateCompressed(true))
+                        .build());
+        TransactionPublish.Builder large = TransactionPublish.newBuilder()
+                .setTopic("out")
+                .setBatch(ProducedBatches.compressed("x".repeat(700_000)));
+
+        call(result().addPublishes(large));
+        assertThatCall(() -> call(result().addPublishes(large).addPublishes(large)))
+                .hasReason(Reason.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void messagesThatTheGroupHasCommittedCannotBeProcessedAgain() {
+        call(result().addOffsets(offset(1).setFirstOffset(0)));
+
+        assertThatCall(() -> call(result().addOffsets(offset(2).setFirstOffset(0))))
+                .hasReason(Reason.COMMIT_FENCED);
+        call(result().addOffsets(offset(2).setFirstOffset(1)));
+        assertThat(output()).hasSize(2);
     }
 }

@@ -41,11 +41,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the guarantees of queue groups. The first ten tests are cases that other brokers have got wrong. Calls go to
- * each node in turn. This class extends {@code ConsumersContract} only so that both sets of tests run on the same
+ * each node in turn. This class extends {@code TransactionsContract} only so that all these tests run on the same
  * servers.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-abstract class QueuesContract extends ConsumersContract {
+abstract class QueuesContract extends TransactionsContract {
 
     /**
      * The JUnit order of the tests that need a node to be killed. They run after the other tests, and the node is

@@ -71,7 +71,8 @@ final class ForwardedProposals implements Closeable {
     }
 
     private void append(ForwardedProposal proposal, Consumer<ProposalOutcome> answer) {
-        if (!hasSpace.getAsBoolean()) {
+        // Acks, offsets and the decisions of transactions may use the disk's reserve, as this node's own commands do.
+        if (!hasSpace.getAsBoolean() && proposal.carriesMessages()) {
             answer.accept(ProposalOutcome.DISK_FULL);
         } else {
             var unused = node.append(proposal).thenAccept(answer);

@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import io.mq.core.journal.Proposal;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -28,6 +29,10 @@ public final class ForwardedProposal extends AppendedMessage {
 
     public String shard() {
         return shard;
+    }
+
+    public boolean carriesMessages() {
+        return Proposal.carriesMessages(ByteBuffer.wrap(getContent().toByteArray()));
     }
 
     /** Returns the client id that identifies the originating node in the log entry. */

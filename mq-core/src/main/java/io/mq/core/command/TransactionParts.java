@@ -76,9 +76,18 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
     /** The lease token of a message. */
     public record Ack(long offset, long leaseId) {}
 
-    /** A log group's offset to commit. The fields are those of {@link CommitOffsetCommand}. */
+    /**
+     * A log group's offset to commit, with the fields of {@link CommitOffsetCommand}.
+     *
+     * @param firstOffset the first message that the transaction has processed, which must still be uncommitted
+     */
     public record OffsetPart(
-            String group, PartitionId partition, long offset, String metadata, OptionalLong generation) {
+            String group,
+            PartitionId partition,
+            long offset,
+            String metadata,
+            OptionalLong generation,
+            OptionalLong firstOffset) {
 
         public OffsetPart {
             metadata = Packer.asStored(metadata);
@@ -135,6 +144,8 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
             out.add(part.group).add(part.partition).add(part.offset).add(part.metadata);
             out.add(part.generation.isPresent());
             part.generation.ifPresent(out::add);
+            out.add(part.firstOffset.isPresent());
+            part.firstOffset.ifPresent(out::add);
         });
     }
 
@@ -150,6 +161,7 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
                         in.nextPartition(),
                         in.nextLong(),
                         in.nextText(),
+                        in.nextFlag() ? OptionalLong.of(in.nextLong()) : OptionalLong.empty(),
                         in.nextFlag() ? OptionalLong.of(in.nextLong()) : OptionalLong.empty())));
     }
 }

@@ -1,10 +1,17 @@
 package io.mq.core.journal;
 
+import io.mq.core.command.AppendCommand;
+import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.CopyMessagesCommand;
+import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.StateMachine;
+import io.mq.core.command.TransactCommand;
 import io.mq.core.error.BrokerException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +68,27 @@ public final class Proposal {
     public boolean hasOnly(Set<CommandType> types) {
         return groupCommit.entries().stream()
                 .allMatch(each -> types.contains(each.command().type()));
+    }
+
+    /** Returns whether an {@linkplain #entry entry} contains new messages, or is damaged. Decodes the whole entry. */
+    public static boolean carriesMessages(ByteBuffer entry) {
+        JournalBlock block = JournalBlock.parse(entry.slice().order(ByteOrder.LITTLE_ENDIAN), 0);
+        if (block == null) {
+            return true;
+        }
+        List<Command<?>> commands = new ArrayList<>();
+        block.forEachCommand((command, index) -> commands.add(command));
+        return commands.stream().anyMatch(Proposal::carriesMessages);
+    }
+
+    private static boolean carriesMessages(Command<?> command) {
+        return command instanceof AppendCommand
+                || command instanceof ScheduleCommand
+                || command instanceof CopyMessagesCommand
+                || (command instanceof TransactCommand transact
+                        && !transact.parts().batches().isEmpty())
+                || (command instanceof PrepareCommand prepare
+                        && !prepare.parts().batches().isEmpty());
     }
 
     int commands() {

@@ -3,6 +3,7 @@ package io.mq.core.session;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.transaction.PreparedTransactions;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -74,16 +75,22 @@ public final class TransactionSession {
 
     /** Rolls back a transaction whose prepare may still be on its way. */
     public CompletableFuture<TransactionState> rollBack(String xid, RequestId prepare) {
+        PreparedTransactions.requireValid(xid);
         return abort(prepare)
                 // A higher sequence number fences the prepare just as an abort does.
-                .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_SUPERSEDED, failure))
-                .thenCompose(fenced -> decide(xid, false))
-                .exceptionallyCompose(failure -> rolledBackIf(Reason.TRANSACTION_NOT_FOUND, failure));
+                .exceptionallyCompose(
+                        failure -> recover(failure, Reason.TRANSACTION_SUPERSEDED, TransactionState.ROLLED_BACK))
+                .thenCompose(known -> decide(xid, false)
+                        .exceptionallyCompose(failure -> recover(
+                                failure,
+                                Reason.TRANSACTION_NOT_FOUND,
+                                known == TransactionState.COMMITTED ? known : TransactionState.ROLLED_BACK)));
     }
 
-    private static CompletableFuture<TransactionState> rolledBackIf(Reason harmless, Throwable failure) {
+    private static CompletableFuture<TransactionState> recover(
+            Throwable failure, Reason harmless, TransactionState outcome) {
         return Failures.hasReason(failure, harmless)
-                ? CompletableFuture.completedFuture(TransactionState.ROLLED_BACK)
+                ? CompletableFuture.completedFuture(outcome)
                 : CompletableFuture.failedFuture(failure);
     }
 

@@ -14,6 +14,7 @@ import io.mq.core.command.TransactCommand;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionParts;
 import io.mq.core.command.TransactionParts.BatchPart;
+import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.command.TransactionResult;
 import io.mq.core.command.TransactionResult.CommittedBatch;
 import io.mq.core.command.TransactionStatus;
@@ -76,6 +77,7 @@ final class TransactionHandlers {
             parts.batches().forEach(part -> state.logs().require(part.log().main()));
             parts.acks().forEach(state.backlogs()::requireLeased);
             parts.offsets().forEach(part -> state.offsets().requireCommittable(part.toCommand(now)));
+            parts.offsets().forEach(this::requireUnprocessed);
         } catch (BrokerException refusal) {
             // Use up the number, so that a delayed copy of this transaction cannot commit after the refusal.
             state.transactors().update(header, ROLLED_BACK, now);
@@ -102,6 +104,28 @@ final class TransactionHandlers {
                     Reason.TRANSACTION_EXISTS,
                     "another transaction has the XA id '%s'; finish that one, or use a new id".formatted(header.xid()),
                     Map.of("xid", header.xid()));
+        }
+    }
+
+    /**
+     * A full disk keeps new generations out of the journal, so a partition's old and new owner may both pass the
+     * generation check. This check lets only one of them commit a message.
+     */
+    private void requireUnprocessed(OffsetPart part) {
+        if (part.firstOffset().isEmpty()) {
+            return;
+        }
+        long first = part.firstOffset().getAsLong();
+        long committed = state.offsets()
+                .find(part.group(), part.partition())
+                .map(GroupOffset::offset)
+                .orElse(0L);
+        if (committed > first || state.transactions().hasPreparedOffsetAbove(part.group(), part.partition(), first)) {
+            throw BrokerException.of(
+                    Reason.COMMIT_FENCED,
+                    "another commit already covers offset %d of partition %d, so the transaction was rolled back; join the group again to continue at its committed offset"
+                            .formatted(first, part.partition().partition()),
+                    Map.of("consumer_group", part.group()));
         }
     }
 

@@ -91,6 +91,15 @@ public final class Transactions implements StatePart {
         }
     }
 
+    boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
+        return preparedOffsets.containsKey(new GroupOffset.Key(group, partition))
+                && all().stream()
+                        .flatMap(row -> row.parts().offsets().stream())
+                        .anyMatch(part -> part.group().equals(group)
+                                && part.partition().equals(partition)
+                                && part.offset() > offset);
+    }
+
     /** Stores a new or changed row, or removes the row if it is no longer {@linkplain TransactionRow#isNeeded needed}. */
     void update(TransactionRow row) {
         if (row.isNeeded()) {

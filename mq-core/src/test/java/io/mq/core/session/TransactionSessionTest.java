@@ -48,7 +48,8 @@ class TransactionSessionTest extends SessionFixture {
         TransactionSession alice = publisher("alice");
         allow("alice", "consume topic:news");
         var acks = List.of(new TransactionRequest.Acks("news", "w", List.of("1-0-0-1")));
-        var offsets = List.of(new TransactionRequest.Offset("news", "g", 0, 0, OptionalLong.empty(), ""));
+        var offsets = List.of(
+                new TransactionRequest.Offset("news", "g", 0, 0, OptionalLong.empty(), OptionalLong.empty(), ""));
 
         assertRefused(
                 Reason.PERMISSION_DENIED,

@@ -60,7 +60,15 @@ public final class TransactionCommandMix {
                 sometimes(
                         random,
                         new AckPart(queue, RetryPolicy.DEFAULTS, List.of(new Ack(random.nextInt(4), Long.MIN_VALUE)))),
-                sometimes(random, new OffsetPart("g1", partition, random.nextInt(9), "日本", generation)));
+                sometimes(
+                        random,
+                        new OffsetPart(
+                                "g1",
+                                partition,
+                                random.nextInt(9),
+                                "日本",
+                                generation,
+                                random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextInt(9)))));
         return List.of(
                 new TransactCommand(header, now, parts),
                 new PrepareCommand(header, now, parts),

@@ -120,7 +120,7 @@ class TransactionsTest {
                         LongStream.of(offsets)
                                 .mapToObj(offset -> new Ack(offset, LEASE))
                                 .toList())),
-                List.of(new OffsetPart("readers", IN, 2, "", OptionalLong.of(1))));
+                List.of(new OffsetPart("readers", IN, 2, "", OptionalLong.of(1), OptionalLong.empty())));
     }
 
     private TransactionResult transact(long sequence, TransactionParts parts) {
@@ -405,5 +405,26 @@ class TransactionsTest {
         assertThat(row.parts()).isEqualTo(acking(0, 1));
         assertThat(fixture.state().takeDelta(fixture.position()).orElseThrow().tables())
                 .doesNotContainKey(Transactions.ROWS);
+    }
+
+    private static TransactionParts processing(long firstOffset, long offset, long generation) {
+        OffsetPart part =
+                new OffsetPart("readers", IN, offset, "", OptionalLong.of(generation), OptionalLong.of(firstOffset));
+        return new TransactionParts(publishing("result", OUT).batches(), List.of(), List.of(part));
+    }
+
+    /** Generation 1 is stored. Generation 2 was assigned while the disk was full. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void onlyOneOfTwoOwnersCommitsAMessage(long winner) throws IOException {
+        long loser = 3 - winner;
+        apply(new PrepareCommand(header(1), 0, processing(0, 2, winner)));
+        restart();
+
+        assertThat(transact(2, processing(1, 3, loser)).refusal()).isPresent();
+        decide(true);
+        assertThat(transact(3, processing(1, 3, loser)).refusal()).isPresent();
+        assertThat(transact(4, processing(2, 3, winner)).refusal()).isEmpty();
+        assertThat(published()).hasSize(2);
     }
 }

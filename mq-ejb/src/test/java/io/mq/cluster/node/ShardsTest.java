@@ -13,11 +13,14 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.transaction.PreparedTransactions;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.ForwardingDisk;
+import io.mq.core.file.NioDisk;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
@@ -54,6 +57,8 @@ class ShardsTest {
 
     private static LocalCluster cluster;
 
+    private static volatile boolean areDisksLow;
+
     @BeforeAll
     static void startNodes() {
         cluster = LocalCluster.withShards(3, "n1", "n2", "n3");
@@ -71,7 +76,12 @@ class ShardsTest {
     }
 
     private static void start(String nodeId) {
-        cluster.start(nodeId, directory.resolve(nodeId));
+        cluster.start(nodeId, directory.resolve(nodeId), new ForwardingDisk(new NioDisk()) {
+            @Override
+            public long usableBytes(Path path) throws IOException {
+                return areDisksLow ? 0 : super.usableBytes(path);
+            }
+        });
     }
 
     private static Broker broker(String nodeId) {
@@ -140,8 +150,9 @@ class ShardsTest {
     @Test
     void transactionAcrossShardsIsRepeatedAndDecidedThroughOtherNodes() {
         create("n1", "ledger");
-        var offset = new TransactionRequest.Offset("ledger", "auditors", 1, 0, OptionalLong.empty(), "");
-        TransactionRequest plain = toEveryPartition(1, "plain", List.of(offset));
+        var offset = new TransactionRequest.Offset(
+                "ledger", "auditors", 1, 0, OptionalLong.empty(), OptionalLong.empty(), "");
+        TransactionRequest plain = toEveryPartition("ledger", 1, "plain", List.of(offset));
 
         assertThat(broker("n2").transactions().transact("", plain).join().stored())
                 .hasSize(PARTITIONS);
@@ -149,7 +160,7 @@ class ShardsTest {
                 .isTrue();
         broker("n1")
                 .transactions()
-                .prepare("", "x", toEveryPartition(2, "xa", List.of()))
+                .prepare("", "x", toEveryPartition("ledger", 2, "xa", List.of()))
                 .join();
         assertThat(broker("n2")
                         .transactions()
@@ -169,11 +180,40 @@ class ShardsTest {
         }
     }
 
+    @Test
+    void preparedTransactionIsRecoveredAndCommittedWhileAllDisksAreLow() {
+        create("n1", "promised");
+        broker("n1")
+                .transactions()
+                .prepare("bob", "y", toEveryPartition("promised", 1, "xa", List.of()))
+                .join();
+        PreparedTransactions prepared = broker("n2").transactions().prepared();
+
+        setDisksLow(true);
+        try {
+            assertThat(prepared.list("bob"::equals, topic -> true).join()).hasSize(1);
+            prepared.decide("y", true, false, owner -> {}).join();
+
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                assertThat(payloads("n3", "promised", partition)).containsExactly("xa");
+            }
+        } finally {
+            setDisksLow(false);
+        }
+    }
+
+    private static void setDisksLow(boolean areLow) {
+        areDisksLow = areLow;
+        await().atMost(SOON)
+                .until(() ->
+                        NODES.stream().allMatch(node -> broker(node).status().isDiskFull() == areLow));
+    }
+
     private static TransactionRequest toEveryPartition(
-            long sequence, String text, List<TransactionRequest.Offset> offsets) {
+            String topic, long sequence, String text, List<TransactionRequest.Offset> offsets) {
         var publishes = IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TransactionRequest.Publish(
-                        "ledger", OptionalInt.of(partition), List.of(record(text)), Optional.empty(), Due.NOW))
+                        topic, OptionalInt.of(partition), List.of(record(text)), Optional.empty(), Due.NOW))
                 .toList();
         return new TransactionRequest(Optional.of(new RequestId(1, sequence)), publishes, List.of(), offsets);
     }

@@ -355,8 +355,13 @@ final class LargestCommands {
     private void addTransactions(AckPart acks) {
         TransactionParts largest = TransactionParts.NONE.withBatches(
                 List.of(new BatchPart(PARTITION, ShardDataFixture.batch(LARGEST_PAYLOAD))));
-        OffsetPart offset =
-                new OffsetPart(name(), PARTITION, 1, text(METADATA_CHARS_MAX), OptionalLong.of(Long.MAX_VALUE));
+        OffsetPart offset = new OffsetPart(
+                name(),
+                PARTITION,
+                1,
+                text(METADATA_CHARS_MAX),
+                OptionalLong.of(Long.MAX_VALUE),
+                OptionalLong.of(Long.MAX_VALUE));
         TransactionParts mixed =
                 new TransactionParts(List.of(new BatchPart(PARTITION, batch(1))), List.of(acks), List.of(offset));
         add(

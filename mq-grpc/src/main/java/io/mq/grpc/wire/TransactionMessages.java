@@ -103,6 +103,7 @@ public final class TransactionMessages {
                 offset.getPartition(),
                 offset.getOffset(),
                 offset.hasGeneration() ? OptionalLong.of(offset.getGeneration()) : OptionalLong.empty(),
+                offset.hasFirstOffset() ? OptionalLong.of(offset.getFirstOffset()) : OptionalLong.empty(),
                 offset.getMetadata());
     }
 

@@ -6,6 +6,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
+import io.mq.core.broker.shard.MetadataMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
@@ -29,6 +30,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -52,6 +54,9 @@ public final class BrokerMaintenance {
      * written to the journal together with it.
      */
     private static final int EXPIRED_MAX = 1000;
+
+    /** How long a client has to resolve a lost response, even if memory for transactors is short. */
+    private static final Duration TRANSACTOR_IDLE_MIN = Duration.ofHours(1);
 
     /**
      * The intervals and limits of the maintenance tasks.
@@ -93,11 +98,13 @@ public final class BrokerMaintenance {
     private final Subscriptions subscriptions;
     private final Queues queues;
     private final DiskSpace diskSpace;
+    private final MetadataMemory metadata;
     private final TrafficCounters counters;
     private final Scrubber scrubber;
     private final BrokerListener listener;
     private final InstantSource clock;
     private final LongSupplier nanoClock;
+    private final long startNanos;
 
     /** Accessed only by the producer expiry task. */
     private final ClockJumpDetector clockJumps;
@@ -117,6 +124,7 @@ public final class BrokerMaintenance {
             Subscriptions subscriptions,
             Queues queues,
             DiskSpace diskSpace,
+            MetadataMemory metadata,
             TrafficCounters counters,
             Scrubber scrubber,
             BrokerListener listener,
@@ -131,13 +139,15 @@ public final class BrokerMaintenance {
         this.subscriptions = subscriptions;
         this.queues = queues;
         this.diskSpace = diskSpace;
+        this.metadata = metadata;
         this.counters = counters;
         this.scrubber = scrubber;
         this.listener = listener;
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.clockJumps = new ClockJumpDetector(clock, nanoClock);
-        this.lastSampleNanos = nanoClock.getAsLong();
+        this.startNanos = nanoClock.getAsLong();
+        this.lastSampleNanos = startNanos;
         this.scrubStartNanos = lastSampleNanos - schedule.scrubInterval.toNanos();
     }
 
@@ -203,23 +213,36 @@ public final class BrokerMaintenance {
 
     /** Submits commands that expire idle producers and transactors in the shards that this node leads. */
     void expireProducers() {
-        Instant idleSince = clock.instant().minus(schedule.producerExpiration);
-        if (clockJumps.hasJumpedWithin(schedule.producerExpiration)) {
+        Duration expiration = schedule.producerExpiration;
+        expireIdleFor(expiration, BrokerMaintenance::expireProducers);
+        // Just after an outage, transactors are idle only because their clients could not reach the broker.
+        boolean expiresEarly = metadata.needsRoomForTransactors()
+                && expiration.compareTo(TRANSACTOR_IDLE_MIN) > 0
+                && nanoClock.getAsLong() - startNanos >= TRANSACTOR_IDLE_MIN.toNanos();
+        expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, BrokerMaintenance::expireTransactors);
+    }
+
+    private void expireIdleFor(Duration idle, BiConsumer<Shard, Instant> expiry) {
+        Instant idleSince = clock.instant().minus(idle);
+        if (clockJumps.hasJumpedWithin(idle)) {
             // Skip the expiry, because the clock has recently jumped forward and active producers may look idle.
             // Expiring an active producer would discard its sequence numbers, so a retried batch could be stored twice.
             return;
         }
         shards.all().stream()
                 .filter(shard -> shard.leadership().isLeading())
-                .forEach(shard -> expireProducers(shard, idleSince));
+                .forEach(shard -> expiry.accept(shard, idleSince));
     }
 
     private static void expireProducers(Shard shard, Instant idleSince) {
-        long millis = idleSince.toEpochMilli();
         expire(
                 shard,
                 shard.state().producers().idleSince(idleSince),
                 ids -> new ExpireProducersCommand(ids, idleSince));
+    }
+
+    private static void expireTransactors(Shard shard, Instant idleSince) {
+        long millis = idleSince.toEpochMilli();
         expire(shard, shard.state().transactors().idleSince(millis), ids -> new ExpireTransactorsCommand(ids, millis));
     }
 

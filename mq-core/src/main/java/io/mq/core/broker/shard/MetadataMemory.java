@@ -113,6 +113,15 @@ public final class MetadataMemory {
         return account.used() > softLimit();
     }
 
+    /** Returns whether idle transactors should expire early, because new ones may soon be refused. */
+    public boolean needsRoomForTransactors() {
+        return transactorBytes() > account.limit() / 4 || account.used() > account.limit() / 4 * 3;
+    }
+
+    private long transactorBytes() {
+        return shards.stream().mapToLong(shard -> shard.transactors().size()).sum() * TRANSACTOR_BYTES;
+    }
+
     private long softLimit() {
         return account.limit() / 8 * 7;
     }
@@ -132,10 +141,7 @@ public final class MetadataMemory {
             return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
         }
         if (addsTransactor(shard, command)) {
-            long bytes = TRANSACTOR_BYTES + growth(shard, command);
-            // Leave room for aborts, with which the refused clients resolve their lost responses.
-            long limit = command instanceof AbortCommand ? account.limit() / 16 * 15 : softLimit();
-            return acquire(bytes, limit, "reuse clients, lower mq.producers.expiration");
+            return admitTransactor(shard, command);
         }
         if (command instanceof OpenConnectionCommand open && !open.isResume()) {
             return acquire(ConnectionRecords.heapBytes(open.user()), softLimit(), "close unused connections");
@@ -158,6 +164,17 @@ public final class MetadataMemory {
         }
         long bytes = growth(shard, command);
         return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
+    }
+
+    /** Transactors get about half of the share, so that they cannot lock out connections, producers and groups. */
+    private long admitTransactor(ShardState shard, Command<?> command) {
+        String advice = "reuse clients, wait up to an hour for idle transactors to expire";
+        // Leave room for aborts, with which the refused clients resolve their lost responses.
+        long extra = command instanceof AbortCommand ? account.limit() / 16 : 0;
+        if (transactorBytes() >= account.limit() / 2 + extra) {
+            throw account.refusal(Reason.LIMIT_REACHED, advice);
+        }
+        return acquire(TRANSACTOR_BYTES + growth(shard, command), softLimit() + extra, advice);
     }
 
     void commandCompleted(long bytes, boolean isStored) {

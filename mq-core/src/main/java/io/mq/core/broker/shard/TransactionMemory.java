@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Limits the heap that prepared transactions use. The limit is checked only before a prepare is journaled, so it never
@@ -30,6 +31,9 @@ public final class TransactionMemory {
     /** The bytes charged for stored rows. Guarded by {@code this}. */
     private long storedBytes;
 
+    /** The id of the largest transaction at the last {@link #measure}, or empty. Guarded by {@code this}. */
+    private String largestId = "";
+
     public TransactionMemory(List<ShardState> shards, MemoryAccount account) {
         this.shards = shards;
         this.account = account;
@@ -37,7 +41,22 @@ public final class TransactionMemory {
     }
 
     /** Updates the account, after decisions and after prepares through other nodes. Must be called regularly. */
-    public synchronized void measure() {
+    public void measure() {
+        String largest = shards.stream()
+                .flatMap(shard -> shard.transactions().all().stream())
+                .collect(Collectors.groupingBy(TransactionRow::id, Collectors.summingLong(row -> row.heapBytes())))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("");
+        synchronized (this) {
+            largestId = largest;
+            chargeStoredRows();
+        }
+    }
+
+    private void chargeStoredRows() {
         long bytes = shards.stream()
                 .mapToLong(shard -> shard.transactions().heapBytes())
                 .sum();
@@ -46,17 +65,20 @@ public final class TransactionMemory {
     }
 
     /**
-     * Reserves memory for a prepare, until the caller passes the command to {@link #completed}. A transaction of any
-     * size is admitted while the other transactions use less than half of the share.
+     * Reserves memory for a prepare, until the caller passes the command to {@link #completed}. One transaction, the
+     * new one or the largest, may have any size while the others use less than half of the limit.
      *
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the transaction does not fit
      */
     synchronized void admit(ShardState shard, PrepareCommand command) {
-        measure();
+        chargeStoredRows();
         TransactionHeader header = command.header();
         long bytes = TransactionRow.heapBytes(header, command.parts());
-        boolean fits = account.used() + bytes <= account.limit()
-                || account.used() - bytesOf(header.id()) < account.limit() / 2;
+        // XA transactions may stay in doubt for hours, so they must leave room for commits across shards.
+        long limit = header.xid().isEmpty() ? account.limit() : account.limit() / 8 * 7;
+        boolean fits = account.used() + bytes <= limit
+                || account.used() - bytesOf(header.id()) < limit / 2
+                || account.used() + bytes - bytesOf(largestId) < limit / 2;
         // A retry adds nothing, and must get its answer even if its original has filled the share.
         if (!fits && !isRetry(shard, header)) {
             throw account.refusal(
@@ -69,7 +91,7 @@ public final class TransactionMemory {
 
     synchronized void completed(PrepareCommand command) {
         reserve(command.header().id(), -TransactionRow.heapBytes(command.header(), command.parts()));
-        measure();
+        chargeStoredRows();
     }
 
     private void reserve(String id, long bytes) {

@@ -87,7 +87,7 @@ final class CommitProtocol {
                 .thenCompose(votes -> votes.values().stream()
                         .flatMap(vote -> vote.refusal().stream())
                         .findFirst()
-                        .map(refusal -> refuse(header, plan, refusal))
+                        .map(refusal -> concludeAfterRefusal(header, plan, refusal))
                         .orElseGet(() -> submitToCoordinator(header, plan, now)
                                 .exceptionallyCompose(
                                         failure -> failAfter(resolve(asParticipant, header.participants()), failure))
@@ -104,12 +104,13 @@ final class CommitProtocol {
     }
 
     /** A participant also refuses the retry of a committed transaction, whose leases are gone. So ask the coordinator. */
-    private CompletableFuture<Outcome> refuse(TransactionHeader header, TransactionPlan plan, BrokerException refusal) {
+    private CompletableFuture<Outcome> concludeAfterRefusal(
+            TransactionHeader header, TransactionPlan plan, BrokerException refusal) {
         return rollBackParticipants(header)
                 .thenCompose(done -> fence(shards.get(plan.coordinator()), idOf(header)))
                 .thenCompose(status -> status == TransactionStatus.ROLLED_BACK
                         ? CompletableFuture.failedFuture(refusal)
-                        : duplicate(idOf(header), status));
+                        : finishEarlierAttempt(idOf(header), status));
     }
 
     private CompletableFuture<Outcome> conclude(
@@ -118,7 +119,8 @@ final class CommitProtocol {
             return failAfter(rollBackParticipants(header), result.refusal().get());
         }
         if (result.isDuplicate()) {
-            return rollBackParticipants(header).thenCompose(done -> duplicate(idOf(header), result.status()));
+            return rollBackParticipants(header)
+                    .thenCompose(done -> finishEarlierAttempt(idOf(header), result.status()));
         }
         return finish(shards.get(plan.coordinator()), header, result.status()).thenApply(confirmed -> {
             Map<Integer, TransactionResult> results = new HashMap<>(confirmed);
@@ -128,7 +130,7 @@ final class CommitProtocol {
     }
 
     /** Reports the outcome of an earlier attempt, after completing the steps that it left undone. */
-    CompletableFuture<Outcome> duplicate(RequestId id, TransactionStatus status) {
+    CompletableFuture<Outcome> finishEarlierAttempt(RequestId id, TransactionStatus status) {
         CompletableFuture<?>[] unfinished = shards.stream()
                 .flatMap(shard -> shard.state().transactions().all().stream()
                         .filter(row -> row.header().transactor() == id.transactor()
@@ -162,7 +164,7 @@ final class CommitProtocol {
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> inEach(shards.stream().map(Shard::number).toList(), shard -> fence(shard, id))
                         .thenApply(statuses -> combine(statuses.values())))
-                .thenCompose(status -> duplicate(id, status))
+                .thenCompose(status -> finishEarlierAttempt(id, status))
                 .thenApply(Outcome::status);
     }
 
@@ -208,7 +210,7 @@ final class CommitProtocol {
     }
 
     /**
-     * Ends the doubt of participants. After the fence, the coordinator either has a row for this attempt or will never
+     * Decides in participants that have not learned the outcome. After the fence, the coordinator either has a row for this attempt or will never
      * have one. The status of the sequence number would not do, because another attempt may have committed under it.
      *
      * @param header the participants' header

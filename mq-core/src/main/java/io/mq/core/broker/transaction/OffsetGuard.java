@@ -44,18 +44,19 @@ public final class OffsetGuard {
     <R> CompletableFuture<R> whenCommittable(
             List<Offset> offsets, boolean isOneCommand, Supplier<CompletableFuture<R>> commit) {
         offsets.forEach(this::requireValid);
-        List<Offset> unfenced =
+        List<Offset> withoutGeneration =
                 offsets.stream().filter(offset -> offset.generation().isEmpty()).toList();
-        if (unfenced.isEmpty()) {
+        if (withoutGeneration.isEmpty()) {
             return commit.get();
         }
-        String group = unfenced.get(0).group();
-        if (!unfenced.stream().allMatch(offset -> offset.group().equals(group))) {
+        String group = withoutGeneration.get(0).group();
+        if (!withoutGeneration.stream().allMatch(offset -> offset.group().equals(group))) {
             throw Bounds.invalid("offsets", "without a generation must all belong to one consumer group");
         }
         AtomicBoolean isSubmitted = new AtomicBoolean();
         Supplier<CompletableFuture<R>> checked = () -> {
-            unfenced.forEach(offset -> subscriptions.requireNotFenced(group, partitionOf(offset), offset.offset()));
+            withoutGeneration.forEach(
+                    offset -> subscriptions.requireNotFenced(group, partitionOf(offset), offset.offset()));
             isSubmitted.set(true);
             return commit.get();
         };

@@ -54,7 +54,7 @@ public final class PreparedTransactions {
         this.queries = queries;
     }
 
-    static void requireValid(String xid) {
+    public static void requireValid(String xid) {
         if (!XID.matcher(xid).matches()) {
             throw Bounds.invalid(
                     "xid",

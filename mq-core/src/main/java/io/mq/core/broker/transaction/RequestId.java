@@ -20,7 +20,7 @@ public record RequestId(long transactor, long sequence) {
      * Returns the id under which the shards know this request. It is a hash that includes the user's name, so that a
      * user cannot abort another user's transactions.
      */
-    RequestId of(String user) {
+    RequestId scopedTo(String user) {
         UUID hash = UUID.nameUUIDFromBytes((transactor + "/" + user).getBytes(StandardCharsets.UTF_8));
         long scoped = hash.getMostSignificantBits() ^ hash.getLeastSignificantBits();
         return new RequestId(scoped == 0 ? 1 : scoped, sequence);

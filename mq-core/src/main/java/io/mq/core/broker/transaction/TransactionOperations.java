@@ -8,6 +8,7 @@ import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,6 +26,7 @@ import java.util.random.RandomGenerator;
 /** The entry point for transactions. Thread-safe and non-blocking. */
 public final class TransactionOperations {
 
+    private final Shards shards;
     private final TransactionPlanner planner;
     private final OffsetGuard offsetGuard;
     private final CommitProtocol protocol;
@@ -33,6 +35,12 @@ public final class TransactionOperations {
     private final PreparedTransactions prepared;
     private final InstantSource clock;
     private final RandomGenerator random;
+
+    /**
+     * Limits the requests that wait for another shard or for a seek. The journal's own account does not cover them,
+     * because it counts only submitted commands.
+     */
+    private final MemoryAccount waiting;
 
     /** Random, so that no other node and no later start uses the same attempt ids. */
     private final String attemptPrefix;
@@ -51,6 +59,7 @@ public final class TransactionOperations {
             TransactionPlanner planner,
             OffsetGuard offsetGuard,
             Appender appender,
+            MemoryAccount waiting,
             Executor queries,
             BrokerPlatform platform) {
         this(
@@ -58,6 +67,7 @@ public final class TransactionOperations {
                 planner,
                 offsetGuard,
                 new CommitProtocol(shards, appender, platform.clock(), CommitProtocol.Retries.TIMED),
+                waiting,
                 queries,
                 platform.clock(),
                 platform.random());
@@ -68,9 +78,12 @@ public final class TransactionOperations {
             TransactionPlanner planner,
             OffsetGuard offsetGuard,
             CommitProtocol protocol,
+            MemoryAccount waiting,
             Executor queries,
             InstantSource clock,
             RandomGenerator random) {
+        this.shards = shards;
+        this.waiting = waiting;
         this.planner = planner;
         this.offsetGuard = offsetGuard;
         this.protocol = protocol;
@@ -109,39 +122,54 @@ public final class TransactionOperations {
 
     /** Returns the outcome of a request. If the request has not taken effect, it never will. */
     public CompletableFuture<TransactionState> abort(String user, RequestId id) {
-        return protocol.abort(id.of(user)).thenApply(status -> TransactionState.of(status, false));
+        return protocol.abort(id.scopedTo(user)).thenApply(status -> TransactionState.of(status, false));
     }
 
     private CompletableFuture<TransactionReceipt> run(String user, String xid, TransactionRequest request) {
-        Optional<RequestId> id = request.id().map(given -> given.of(user));
-        return planner.awaitMetadata(request)
-                .thenCompose(known -> {
-                    Instant now = Instant.ofEpochMilli(clock.millis());
-                    // Look for a duplicate first. Its parts may have become invalid, and a recreated topic may have
-                    // moved its coordinator.
-                    Optional<TransactionStatus> earlier = id.flatMap(protocol::findSuccess);
-                    if (earlier.isPresent()) {
-                        return protocol.duplicate(id.orElseThrow(), earlier.get())
-                                .thenApply(outcome -> receipt(xid, outcome, List.of(), now));
-                    }
-                    TransactionPlan plan = planner.plan(request, now);
-                    if (!xid.isEmpty()) {
-                        prepared.requireUnused(xid, plan.coordinator());
-                    }
-                    Supplier<CompletableFuture<Outcome>> commit = () -> attempt(user, xid, id, plan, now);
-                    return (request.offsets().isEmpty()
-                                    ? commit.get()
-                                    : offsetGuard.whenCommittable(
-                                            request.offsets(),
-                                            plan.participants().isEmpty(),
-                                            commit))
-                            .thenApply(outcome -> receipt(xid, outcome, plan.stored(outcome.results()), now));
-                })
-                .whenComplete((receipt, failure) -> {
-                    if (failure != null) {
-                        monitor.countFailure();
-                    }
-                });
+        CompletableFuture<Void> caughtUp = planner.needsCatchUp(request)
+                ? withMemoryFor(request, shards::caughtUp)
+                : CompletableFuture.completedFuture(null);
+        return caughtUp.thenCompose(done -> planAndSubmit(user, xid, request)).whenComplete((receipt, failure) -> {
+            if (failure != null) {
+                monitor.countFailure();
+            }
+        });
+    }
+
+    private CompletableFuture<TransactionReceipt> planAndSubmit(String user, String xid, TransactionRequest request) {
+        Optional<RequestId> id = request.id().map(given -> given.scopedTo(user));
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        // Look for a duplicate first. Its parts may have become invalid, and a recreated topic may have moved its
+        // coordinator.
+        Optional<TransactionStatus> earlier = id.flatMap(protocol::findSuccess);
+        if (earlier.isPresent()) {
+            return protocol.finishEarlierAttempt(id.orElseThrow(), earlier.get())
+                    .thenApply(outcome -> receipt(xid, outcome, List.of(), now));
+        }
+        TransactionPlan plan = planner.plan(request, now);
+        if (!xid.isEmpty()) {
+            prepared.requireUnused(xid, plan.coordinator());
+        }
+        boolean isOneCommand = plan.participants().isEmpty();
+        Supplier<CompletableFuture<Outcome>> commit = () -> attempt(user, xid, id, plan, now);
+        Supplier<CompletableFuture<Outcome>> guarded = request.offsets().isEmpty()
+                ? commit
+                : () -> offsetGuard.whenCommittable(request.offsets(), isOneCommand, commit);
+        boolean mayWait = !isOneCommand
+                || request.offsets().stream()
+                        .anyMatch(offset -> offset.generation().isEmpty());
+        return (mayWait ? withMemoryFor(request, guarded) : guarded.get())
+                .thenApply(outcome -> receipt(xid, outcome, plan.stored(outcome.results()), now));
+    }
+
+    private <T> CompletableFuture<T> withMemoryFor(TransactionRequest request, Supplier<CompletableFuture<T>> step) {
+        long bytes = request.heapBytes();
+        if (!waiting.tryAcquire(bytes)) {
+            return CompletableFuture.failedFuture(waiting.refusal());
+        }
+        return CompletableFuture.completedFuture(step)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> waiting.release(bytes));
     }
 
     private CompletableFuture<Outcome> attempt(

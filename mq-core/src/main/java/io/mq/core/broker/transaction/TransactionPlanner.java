@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Validates a transaction's publishes and acks, chooses their partitions, and divides all parts among the shards.
@@ -70,9 +69,9 @@ public final class TransactionPlanner {
         this.queueMemory = queueMemory;
     }
 
-    /** Catches up if the request names something that the client may just have created through another node. */
-    CompletableFuture<Void> awaitMetadata(TransactionRequest request) {
-        return shards.count() == 1 || isKnown(request) ? CompletableFuture.completedFuture(null) : shards.caughtUp();
+    /** Returns whether the request names something that the client may just have created through another node. */
+    boolean needsCatchUp(TransactionRequest request) {
+        return shards.count() > 1 && !isKnown(request);
     }
 
     private boolean isKnown(TransactionRequest request) {
@@ -154,7 +153,12 @@ public final class TransactionPlanner {
             shard(topic.shardOf(offset.partition()))
                     .offsets
                     .add(new OffsetPart(
-                            offset.group(), partition, offset.offset(), offset.metadata(), offset.generation()));
+                            offset.group(),
+                            partition,
+                            offset.offset(),
+                            offset.metadata(),
+                            offset.generation(),
+                            offset.firstOffset()));
         }
 
         void add(Acks acks) {
@@ -182,7 +186,9 @@ public final class TransactionPlanner {
                 byShard.put(topic.shardOf(0), new ShardDraft());
             }
             batchesOf(topic, publish).forEach((partition, batch) -> {
-                addBytes(batch.sizeInBytes());
+                // Validation decompresses on the caller's event loop, so the size limit must bound that work too.
+                boolean isDecompressed = topic.config().validateCompressed().orElse(false);
+                addBytes(Math.max(batch.sizeInBytes(), isDecompressed ? batch.uncompressedSize() : 0));
                 PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
                 int shard = topic.shardOf(partition.partition());
                 List<BatchPart> parts = shard(shard).batches;

@@ -23,6 +23,9 @@ public record TransactionRequest(
     /** The most plain messages, and the most acks. Both take far more heap than their size in the request. */
     private static final int MESSAGES_MAX = 10_000;
 
+    /** The estimated heap size of a message, a token or an offset, without its content. */
+    private static final int ELEMENT_BYTES = 200;
+
     public TransactionRequest {
         requireAtMost("publishes", publishes.size(), ENTRIES_MAX);
         requireAtMost("acks", acks.size(), ENTRIES_MAX);
@@ -33,6 +36,18 @@ public record TransactionRequest(
                 MESSAGES_MAX);
         requireAtMost(
                 "tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
+    }
+
+    long heapBytes() {
+        return publishes.stream()
+                        .mapToLong(each -> each.sizeInBytes() + (each.records.size() + 1L) * ELEMENT_BYTES)
+                        .sum()
+                + acks.stream()
+                        .mapToLong(each -> (each.tokens.size() + 1L) * ELEMENT_BYTES)
+                        .sum()
+                + offsets.stream()
+                        .mapToLong(each -> ELEMENT_BYTES + 2L * each.metadata.length())
+                        .sum();
     }
 
     private static void requireAtMost(String field, int count, int max) {
@@ -75,7 +90,27 @@ public record TransactionRequest(
 
     public record Acks(String topic, String group, List<String> tokens) {}
 
-    /** @param generation the generation of the consumer's assignment; empty for a consumer that knows none */
+    /**
+     * @param generation the generation of the consumer's assignment; empty for a consumer that knows none
+     * @param firstOffset the first message that the transaction has processed
+     */
     public record Offset(
-            String topic, String group, int partition, long offset, OptionalLong generation, String metadata) {}
+            String topic,
+            String group,
+            int partition,
+            long offset,
+            OptionalLong generation,
+            OptionalLong firstOffset,
+            String metadata) {
+
+        public Offset {
+            if (generation.isPresent() && firstOffset.isEmpty()) {
+                throw Bounds.invalid("first_offset", "must be set together with a generation");
+            }
+            if (firstOffset.isPresent() && (firstOffset.getAsLong() < 0 || firstOffset.getAsLong() > offset)) {
+                throw Bounds.invalid(
+                        "first_offset", "must be between 0 and the offset to commit, %d".formatted(offset));
+            }
+        }
+    }
 }

@@ -43,7 +43,8 @@ class PartitionAssignerTest {
             Topic topic = journal.submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, Instant.EPOCH))
                     .join()
                     .topic();
-            OffsetPart offset = new OffsetPart("g", topic.partition(0), 0, "", OptionalLong.empty());
+            OffsetPart offset =
+                    new OffsetPart("g", topic.partition(0), 0, "", OptionalLong.empty(), OptionalLong.empty());
             journal.submit(new PrepareCommand(
                             header(1), 0, new TransactionParts(List.of(), List.of(), List.of(offset))))
                     .join();

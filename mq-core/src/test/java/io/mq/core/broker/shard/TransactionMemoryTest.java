@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,5 +99,34 @@ class TransactionMemoryTest {
         assertThatThrownBy(() -> submit(new AbortCommand(2, 1, 0))).hasMessageContaining("'metadata'");
         assertThat(submit(new AbortCommand(1, 1, 0))).isEqualTo(TransactionStatus.ROLLED_BACK);
         assertThat(account.used()).isEqualTo(state.transactions().heapBytes());
+    }
+
+    @Test
+    void oneHugeTransactionInDoubtLeavesRoomForSmallOnes() {
+        submit(prepare(header(1), 20_000));
+        memory.measure();
+
+        submit(prepare(header(2), 1));
+        assertThatThrownBy(() -> submit(prepare(header(3), 20_000))).hasMessageContaining("'transactions'");
+    }
+
+    @Test
+    void transactionsInDoubtLeaveRoomForCommitsAcrossShards() {
+        assertThatThrownBy(() -> LongStream.range(1, 100).forEach(number -> submit(prepare(header(number), 1))))
+                .hasMessageContaining("'transactions'");
+
+        submit(prepare(new TransactionHeader("plain", 2, 1, "", "", Optional.of(1), List.of()), 100));
+    }
+
+    @Test
+    void transactorsLeaveRoomForOtherMetadata() {
+        MetadataMemory small = new MetadataMemory(List.of(state), new MemoryAccount(Share.METADATA, 24_000));
+        LongStream.rangeClosed(2, 101).forEach(transactor -> submit(new AbortCommand(transactor, 1, 0)));
+        small.measure();
+
+        assertThatThrownBy(() -> small.admit(state, prepare(header(1), 1))).hasMessageContaining("transactors");
+        assertThat(small.admit(state, new AbortCommand(1, 1, 0))).isPositive();
+        assertThat(small.needsRoomForTransactors()).isTrue();
+        assertThat(small.isNearlyFull()).isFalse();
     }
 }

@@ -81,6 +81,26 @@ class CommitProtocolTest {
     }
 
     @Test
+    void transactionsThatWaitForAStalledParticipantUseLimitedMemory() throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            cluster.create("out", 2);
+            TransactionOperations node = cluster.startNode().transactions;
+            List<Publish> publishes = List.of(
+                    publish(OptionalInt.of(0), ShardDataFixture.record("x")),
+                    publish(OptionalInt.of(1), ShardDataFixture.record("x")));
+            TransactionRequest request = new TransactionRequest(Optional.empty(), publishes, List.of(), List.of());
+            long fitting = SimulatedShards.WAITING_BYTES_MAX / request.heapBytes();
+            for (int i = 0; i < fitting; i++) {
+                assertThat(node.transact(USER, request)).isNotDone();
+            }
+
+            assertThat(node.transact(USER, request)).isCompletedExceptionally();
+            cluster.deliver(Integer.MAX_VALUE);
+            assertThat(cluster.await(node.transact(USER, request)).stored()).hasSize(2);
+        }
+    }
+
+    @Test
     void transactionsAreAtomicAndExactlyOnceUnderRandomFaults() {
         Set<String> seen = new HashSet<>();
         Seeds.forEach(30, random -> {

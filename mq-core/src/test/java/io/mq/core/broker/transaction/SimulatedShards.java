@@ -53,6 +53,8 @@ final class SimulatedShards implements AutoCloseable {
 
     static final InstantSource CLOCK = InstantSource.fixed(ShardDataFixture.NOW);
 
+    static final int WAITING_BYTES_MAX = 256 << 10;
+
     private static final Limits LIMITS = Limits.from(Configuration.read(Set.of(), key -> Optional.empty()));
 
     final List<ShardDataFixture> shards =
@@ -107,6 +109,7 @@ final class SimulatedShards implements AutoCloseable {
                     planner,
                     null,
                     new CommitProtocol(all, appender, CLOCK, Supplier::get),
+                    new MemoryAccount(Share.JOURNAL, WAITING_BYTES_MAX),
                     Runnable::run,
                     CLOCK,
                     random);
