@@ -41,6 +41,8 @@ final class ApplicationServer {
 
     private static final String HTTP = CONFIG + "network-config.protocols.protocol.http-listener.http.";
 
+    private static final String ADAPTER_VISIBILITY = CONFIG + "connector-service.class-loading-policy=";
+
     /** Settings that suit mq, but would change the behaviour of other applications. */
     private static final List<String> SETTINGS_FOR_MQ_ALONE = List.of(
             // Let non-UTF-8 paths, unexpected request bodies and TRACE reach mq, which rejects them with a useful error
@@ -62,13 +64,13 @@ final class ApplicationServer {
     }
 
     /** Boots Payara Micro without an application, because Payara crashes if an EAR is deployed during the boot. */
-    static ApplicationServer boot(
-            RuntimeDirectory directory, Path domain, HttpAddress http, List<WebApplication> applications)
+    static ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http, UserArchives archives)
             throws IOException, StartupFailedException {
         // Tells the application that it may configure this JVM and Payara's HTTP listener.
         System.setProperty("io.mq.launcher", "true");
         System.setProperty("mq.context-root", "/");
-        boolean isMqAlone = applications.isEmpty();
+        List<WebApplication> applications = archives.applications();
+        boolean isMqAlone = archives.isMqAlone();
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked(), isMqAlone));
         micro.setRootDir(domain.toFile());
         micro.setLogPropertiesFile(
@@ -78,7 +80,7 @@ final class ApplicationServer {
         micro.setHttpPort(http.port());
         if (isMqAlone) {
             micro.setMaxHttpThreads(HTTP_THREADS_MAX);
-        } else {
+        } else if (!applications.isEmpty()) {
             System.setProperty(
                     CONTEXT_ROOTS,
                     applications.stream().map(WebApplication::contextRoot).collect(Collectors.joining(",")));
@@ -128,6 +130,9 @@ final class ApplicationServer {
         settings.forEach(setting -> commands.run("set", setting));
         if (isMqAlone) {
             SETTINGS_FOR_MQ_ALONE.forEach(setting -> commands.run("set", setting));
+        } else {
+            // Hide the libraries of resource adapters from mq, where they would replace its own.
+            commands.run("set", ADAPTER_VISIBILITY + "derived");
         }
     }
 
@@ -143,13 +148,40 @@ final class ApplicationServer {
     }
 
     void deploy(WebApplication application) throws StartupFailedException {
+        deploy(application.name(), application.file(), "--contextroot=" + application.contextRoot());
+    }
+
+    void deploy(AdapterArchive adapter) throws StartupFailedException {
+        // Restore Payara Micro's default for the applications. mq already has its class loader.
+        run(List.of("set", ADAPTER_VISIBILITY + "global"));
+        deploy(adapter.name(), adapter.file(), "--properties=implicitCdiEnabled=false");
+    }
+
+    private void deploy(String name, Path archive, String option) throws StartupFailedException {
         ConsoleFilter.showApplications();
-        Optional<String> failure =
-                tryDeploy(application.name(), application.file(), "--contextroot=" + application.contextRoot());
+        Optional<String> failure = tryDeploy(name, archive, option);
         if (failure.isPresent()) {
-            throw notDeployed(application.file().toString(), failure.get());
+            throw notDeployed(archive.toString(), failure.get());
         }
-        deployed.push(application.name());
+        deployed.push(name);
+    }
+
+    /** Runs an asadmin command. An error does not repeat the arguments, which may contain a password. */
+    void run(List<String> command) throws StartupFailedException {
+        ClusterCommandResult result =
+                commands.run(command.get(0), command.stream().skip(1).toArray(String[]::new));
+        if (result.getExitStatus() == ClusterCommandResult.ExitStatus.FAILURE) {
+            String report = result.getOutput()
+                    .replaceFirst("^PlainTextActionReporterFAILURE", "")
+                    .replaceAll("\\s+", " ")
+                    .strip();
+            throw new StartupFailedException(
+                    StartupFailedException.INTERNAL, "the command %s has failed: %s".formatted(command.get(0), report));
+        }
+    }
+
+    ClassLoader classLoader() {
+        return runtime.getClass().getClassLoader();
     }
 
     /** Returns the cause if the deployment fails. Whatever part of the archive had started is then stopped. */
@@ -181,7 +213,8 @@ final class ApplicationServer {
      */
     void stop() throws BootstrapException {
         ShutdownNoise.beforeTheApplicationStops();
-        deployed.forEach(runtime::undeploy);
+        // Payara refuses to undeploy an adapter without its pools.
+        deployed.forEach(name -> commands.run("undeploy", "--cascade=true", name));
         try {
             ManagementFactory.getPlatformMBeanServer().invoke(new ObjectName(APPLICATION_HTTP), "closing", null, null);
         } catch (JMException e) {

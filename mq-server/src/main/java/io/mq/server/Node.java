@@ -44,7 +44,7 @@ final class Node {
             // yet.
             FutureTask<Path> application = new FutureTask<>(() -> application(domain));
             new Thread(application, "mq-unpack").start();
-            ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives.applications());
+            ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives);
             server.deployMq(await(application));
             signal.started();
             deployApplications(server, signal);
@@ -64,6 +64,9 @@ final class Node {
     private void deployApplications(ApplicationServer server, StopSignal signal)
             throws StartupFailedException, BootstrapException {
         try {
+            if (archives.hasResources()) {
+                new ApplicationResources(server).prepare(archives, Path.of(settings.get("mq.data-dir")));
+            }
             for (WebApplication application : archives.applications()) {
                 if (!signal.isReceived()) {
                     server.deploy(application);

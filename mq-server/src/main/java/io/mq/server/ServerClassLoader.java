@@ -99,7 +99,9 @@ final class ServerClassLoader extends ExplodedURLClassloader {
      */
     @Override
     public URL findResource(String name) {
-        return modules.find(name).isEmpty() ? null : super.findResource(name);
+        // Payara installs its JDBC adapters only if it finds them. They are not in a jar, and mq does not need them.
+        boolean isAdapter = !isMqAlone && name.endsWith(".rar");
+        return !isAdapter && modules.find(name).isEmpty() ? null : super.findResource(name);
     }
 
     @Override

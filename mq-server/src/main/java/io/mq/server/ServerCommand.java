@@ -28,7 +28,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Each option except --deploy and --library can also be set in other ways: --log-level=debug is mq.log-level=debug in the"
+            "Each option except --deploy, --commands and --library can also be set in other ways: --log-level=debug is mq.log-level=debug in the"
                     + " --config file, MQ_LOG_LEVEL=debug in the environment, or -Dmq.log-level=debug as a Java"
                     + " system property. docs/reference/configuration.md lists the allowed values.",
             "",
@@ -58,10 +58,18 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--deploy",
-            paramLabel = "WAR[:PATH]",
-            description = "Run a web application beside the broker. Its context root is PATH, or else comes from its"
-                    + " descriptor or file name. Can be repeated.")
+            paramLabel = "FILE[:PATH]",
+            description =
+                    "Run a web application (WAR) or a resource adapter (RAR) beside the broker. A WAR's context root is PATH, or else comes from its"
+                            + " descriptor or file name. Can be repeated.")
     private List<String> deployments = new ArrayList<>();
+
+    @Option(
+            names = "--commands",
+            paramLabel = "FILE",
+            description =
+                    "Run the asadmin commands in this file before the web applications start, for example to create pools. Can be repeated.")
+    private List<Path> commandFiles = new ArrayList<>();
 
     @Option(
             names = "--library",
@@ -143,7 +151,7 @@ public final class ServerCommand implements Callable<Integer> {
         setDefault("mp.health.default.readiness.empty.response", "DOWN");
         setDefault("mp.health.default.startup.empty.response", "DOWN");
         try {
-            UserArchives archives = UserArchives.read(deployments, libraries);
+            UserArchives archives = UserArchives.read(deployments, commandFiles, libraries);
             new Node(PreflightChecks.run(), archives, ownOutput()).run();
             return 0;
         } catch (StartupFailedException e) {

@@ -4,14 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
-/** The archives of {@code --deploy} and {@code --library}, validated before the server boots. */
-record UserArchives(List<WebApplication> applications, List<Path> libraries) {
+/** The files of {@code --deploy}, {@code --commands} and {@code --library}, validated before the server boots. */
+record UserArchives(
+        List<AdapterArchive> adapters,
+        List<WebApplication> applications,
+        List<Path> commandFiles,
+        List<Path> libraries) {
 
     /** The first segments of the paths that mq serves. An application there would hide them. */
     private static final Set<String> RESERVED_SEGMENTS = Set.of(
@@ -30,13 +36,26 @@ record UserArchives(List<WebApplication> applications, List<Path> libraries) {
     private static final Pattern CONTEXT_ROOT = Pattern.compile("(/\\w[\\w.~-]*)+");
 
     /** @param deployments each is {@code FILE} or {@code FILE:CONTEXT_ROOT} */
-    static UserArchives read(List<String> deployments, List<Path> libraries) throws StartupFailedException {
+    static UserArchives read(List<String> deployments, List<Path> commandFiles, List<Path> libraries)
+            throws StartupFailedException {
+        Set<String> names = new HashSet<>(Set.of(ApplicationServer.MQ));
+        List<AdapterArchive> adapters = new ArrayList<>();
         List<WebApplication> applications = new ArrayList<>();
         for (String deployment : deployments) {
+            if (deployment.endsWith(".rar")) {
+                AdapterArchive adapter = adapter(Path.of(deployment));
+                claimName(adapter.name(), adapter.file(), names);
+                adapters.add(adapter);
+                continue;
+            }
             WebApplication application = application(deployment);
             requireUsableRoot(application);
             requireDistinct(application, applications);
+            claimName(application.name(), application.file(), names);
             applications.add(application);
+        }
+        for (Path file : commandFiles) {
+            requireFile("--commands", file, "");
         }
         for (Path library : libraries) {
             requireFile("--library", library, ".jar");
@@ -46,13 +65,32 @@ record UserArchives(List<WebApplication> applications, List<Path> libraries) {
                 throw broken(library, e);
             }
         }
-        return new UserArchives(List.copyOf(applications), List.copyOf(libraries));
+        return new UserArchives(
+                List.copyOf(adapters), List.copyOf(applications), List.copyOf(commandFiles), List.copyOf(libraries));
+    }
+
+    /** Returns whether there is work for {@link ApplicationResources}. */
+    boolean hasResources() {
+        return !adapters.isEmpty() || !commandFiles.isEmpty();
+    }
+
+    boolean isMqAlone() {
+        return applications.isEmpty() && !hasResources();
+    }
+
+    private static AdapterArchive adapter(Path file) throws StartupFailedException {
+        requireFile("--deploy", file, ".rar");
+        try {
+            return AdapterArchive.read(file);
+        } catch (IOException e) {
+            throw broken(file, e);
+        }
     }
 
     private static WebApplication application(String deployment) throws StartupFailedException {
         String[] parts = deployment.split("(?<=\\.war):", 2);
         Path file = Path.of(parts[0]);
-        requireFile("--deploy", file, ".war");
+        requireFile("--deploy", file, ".war", ".rar");
         try {
             return WebApplication.read(file, parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
         } catch (IOException e) {
@@ -60,9 +98,9 @@ record UserArchives(List<WebApplication> applications, List<Path> libraries) {
         }
     }
 
-    private static void requireFile(String option, Path file, String extension) throws StartupFailedException {
-        if (!file.toString().endsWith(extension)) {
-            throw badOption("%s needs a %s file, found '%s'".formatted(option, extension, file));
+    private static void requireFile(String option, Path file, String... extensions) throws StartupFailedException {
+        if (Stream.of(extensions).noneMatch(file.toString()::endsWith)) {
+            throw badOption("%s needs a %s file, found '%s'".formatted(option, String.join(" or ", extensions), file));
         }
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw badOption("%s: there is no readable file %s; check the path and its permissions"
@@ -86,12 +124,13 @@ record UserArchives(List<WebApplication> applications, List<Path> libraries) {
                 throw badRoot(application, "is already used by " + other.file());
             }
         }
-        String name = application.name();
-        if (name.equals(ApplicationServer.MQ)
-                || others.stream().anyMatch(other -> other.name().equals(name))) {
+    }
+
+    private static void claimName(String name, Path file, Set<String> names) throws StartupFailedException {
+        if (!names.add(name)) {
             throw badOption(
-                    "the application name '%s' of %s is already in use; rename the file, or change module-name in its web.xml"
-                            .formatted(name, application.file()));
+                    "the application name '%s' of %s is already in use; rename the file, or change module-name in its descriptor"
+                            .formatted(name, file));
         }
     }
 

@@ -1,19 +1,10 @@
 package io.mq.server;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
-import org.xml.sax.InputSource;
-import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
 
 /**
  * A WAR that runs beside the broker. The launcher determines the context root itself, by Payara Micro's rules, because
@@ -33,45 +24,22 @@ record WebApplication(Path file, String name, String contextRoot) {
     /** @param chosenRoot overrides the descriptors and the file name */
     static WebApplication read(Path file, Optional<String> chosenRoot) throws IOException {
         try (ZipFile war = new ZipFile(file.toFile())) {
-            String name = find(war, WEB_XML, "module-name")
-                    .orElse(file.getFileName().toString().replaceFirst("\\.war$", ""));
+            String name = Descriptors.moduleName(war, WEB_XML);
             String declaredRoot = name.equals("ROOT") ? "/" : findRoot(war).orElse(name);
             return new WebApplication(
                     file,
-                    name.replaceAll("[^\\w.-]", "_"),
+                    Descriptors.applicationName(name),
                     "/" + chosenRoot.orElse(declaredRoot).replaceAll("^/|/$", ""));
         }
     }
 
     private static Optional<String> findRoot(ZipFile war) throws IOException {
-        Optional<String> portable = find(war, WEB_XML, "default-context-path");
+        Optional<String> portable = Descriptors.find(war, WEB_XML, "default-context-path");
         for (String descriptor : SERVER_DESCRIPTORS) {
             if (war.getEntry(descriptor) != null) {
-                return find(war, descriptor, "context-root").or(() -> portable);
+                return Descriptors.find(war, descriptor, "context-root").or(() -> portable);
             }
         }
         return portable;
-    }
-
-    private static Optional<String> find(ZipFile war, String descriptor, String element) throws IOException {
-        ZipEntry entry = war.getEntry(descriptor);
-        if (entry == null) {
-            return Optional.empty();
-        }
-        try (InputStream in = war.getInputStream(entry)) {
-            DocumentBuilder parser =
-                    DocumentBuilderFactory.newDefaultNSInstance().newDocumentBuilder();
-            // Descriptors usually name a DTD on the web, which the parser would download.
-            parser.setEntityResolver((publicId, systemId) -> new InputSource(new StringReader("")));
-            // Without a handler, the parser prints each error before throwing it.
-            parser.setErrorHandler(new DefaultHandler());
-            return Optional.ofNullable(parser.parse(in)
-                            .getElementsByTagNameNS("*", element)
-                            .item(0))
-                    .map(found -> found.getTextContent().strip())
-                    .filter(text -> !text.isEmpty());
-        } catch (SAXException | ParserConfigurationException e) {
-            throw new IOException(descriptor + ": " + e.getMessage(), e);
-        }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,14 +30,14 @@ class UserArchivesTest {
     }
 
     private static String rootOf(String deployment) throws StartupFailedException {
-        return UserArchives.read(List.of(deployment), List.of())
+        return UserArchives.read(List.of(deployment), List.of(), List.of())
                 .applications()
                 .get(0)
                 .contextRoot();
     }
 
     private static void assertRefused(int exitStatus, String message, String... deployments) {
-        assertThatThrownBy(() -> UserArchives.read(List.of(deployments), List.of()))
+        assertThatThrownBy(() -> UserArchives.read(List.of(deployments), List.of(), List.of()))
                 .hasMessageContaining(message)
                 .isInstanceOfSatisfying(
                         StartupFailedException.class,
@@ -77,16 +78,45 @@ class UserArchivesTest {
     }
 
     @Test
+    void adapterIsNamedByItsDescriptor() throws Exception {
+        byte[] descriptor = "<a><module-name>mq-ra</module-name></a>".getBytes(StandardCharsets.UTF_8);
+        Path rar = Files.write(directory.resolve("mq-ra-1.0.rar"), Jars.of(Map.of("META-INF/ra.xml", descriptor)));
+
+        assertThat(UserArchives.read(List.of(rar.toString()), List.of(), List.of())
+                        .adapters())
+                .containsExactly(new AdapterArchive(rar, "mq-ra"));
+        assertRefused(2, "name 'mq-ra'", rar.toString(), war("mq-ra.war"));
+    }
+
+    @Test
+    void onlyXaPoolsAreCopiedForRecovery() throws IOException {
+        String war = war("a.war", "glassfish-resources.xml", """
+                <resources>
+                  <jdbc-connection-pool name="plain" res-type="javax.sql.DataSource"/>
+                  <connector-connection-pool name="local" transaction-support="LocalTransaction"/>
+                  <connector-connection-pool name="xa" resource-adapter-name="mq-ra" connection-definition-name="F">
+                    <property name="url" value="host:1?tls=true"/>
+                  </connector-connection-pool>
+                </resources>""");
+
+        assertThat(RecoveryPools.commandsFor(WebApplication.read(Path.of(war), Optional.empty())))
+                .map(command -> String.join(" ", command))
+                .containsExactly(
+                        "create-connector-connection-pool --raname=mq-ra --connectiondefinition=F --property=url=host\\:1?tls\\=true recovery/a/0-xa",
+                        "create-connector-resource --poolname=recovery/a/0-xa recovery/a/0-xa");
+    }
+
+    @Test
     void missingAndBrokenFilesAreRefused() throws IOException {
         assertRefused(2, "no readable file", directory.resolve("missing.war").toString());
-        assertRefused(2, "needs a .war file", war("a.ear"));
+        assertRefused(2, "needs a .war or .rar file", war("a.ear"));
         assertRefused(1, "WEB-INF/web.xml", war("a.war", "web.xml", "<web-app>"));
         assertRefused(
                 1,
                 "not a valid archive",
                 Files.writeString(directory.resolve("b.war"), "text").toString());
         Path library = Files.writeString(directory.resolve("users.jar"), "text");
-        assertThatThrownBy(() -> UserArchives.read(List.of(), List.of(library)))
+        assertThatThrownBy(() -> UserArchives.read(List.of(), List.of(), List.of(library)))
                 .hasMessageContaining("users.jar is not a valid archive");
     }
 }
