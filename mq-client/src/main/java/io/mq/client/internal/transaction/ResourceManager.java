@@ -243,7 +243,9 @@ public final class ResourceManager {
                         || Thread.currentThread().isInterrupted()) {
                     throw XaErrors.of(XAException.XAER_RMFAIL, e);
                 }
-                LOG.log(Level.WARNING, "XA recovery is waiting for the broker: {0}", e.getMessage());
+                // After a failed connection attempt, gRPC appends a stack trace to the message.
+                String why = e.getMessage().lines().findFirst().orElseThrow();
+                LOG.log(Level.WARNING, "XA recovery is waiting for the broker: {0}", why);
             }
         }
     }
