@@ -191,12 +191,17 @@ class ShardsTest {
 
         setDisksLow(true);
         try {
-            assertThat(prepared.list("bob"::equals, topic -> true).join()).hasSize(1);
-            prepared.decide("y", true, false, owner -> {}).join();
-
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                assertThat(payloads("n3", "promised", partition)).containsExactly("xa");
-            }
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() ->
+                            prepared.list("bob"::equals, topic -> true).join().size() == 1);
+            // Leaders may move until every node has noticed its low disk, so repeat the decision.
+            await().atMost(SOON).ignoreExceptions().until(() -> {
+                var unused = prepared.decide("y", true, false, owner -> {});
+                return IntStream.range(0, PARTITIONS)
+                        .allMatch(partition ->
+                                payloads("n3", "promised", partition).equals(List.of("xa")));
+            });
         } finally {
             setDisksLow(false);
         }

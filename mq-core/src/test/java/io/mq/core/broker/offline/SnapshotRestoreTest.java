@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotJob;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.broker.Broker;
@@ -19,10 +21,12 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.recover.Readers;
 import io.mq.core.broker.recover.Recovery;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.NioDisk;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.Due;
@@ -183,6 +187,34 @@ class SnapshotRestoreTest {
         restore("");
 
         SampleSnapshot.assertRestored(node);
+    }
+
+    @Test
+    void preparedTransactionIsRestoredAndCommits(@TempDir Path directory) throws IOException {
+        store.objects.clear();
+        try (BrokerFixture original =
+                SampleSnapshot.node(directory, new NioDisk()).withObjectStore(store)) {
+            Broker broker = original.start();
+            original.create("t", 1);
+            var publish = new TransactionRequest.Publish(
+                    "t", OptionalInt.empty(), List.of(Records.record("promised")), Optional.empty(), Due.NOW);
+            broker.transactions()
+                    .prepare("", "x", new TransactionRequest(Optional.empty(), List.of(publish), List.of(), List.of()))
+                    .join();
+            String job = broker.snapshots().create(false).id();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> broker.snapshots().job(job).state() == SnapshotJob.State.SUCCEEDED);
+        }
+
+        restore("");
+        node.start()
+                .transactions()
+                .prepared()
+                .decide("x", true, false, owner -> {})
+                .join();
+
+        assertThat(node.fetch("t", 0, 0)).containsExactly("promised");
+        assertThat(printed()).contains("mq transaction list");
     }
 
     @Test
