@@ -76,6 +76,29 @@ class JmsListenersIT extends WithJms {
     }
 
     @Test
+    void stoppingAndStartingUnderLoadKeepsEachMessageOnceAndInOrder() throws Exception {
+        Connection other = connect("prefetch=5");
+        other.createSession().createConsumer(topic).setMessageListener(message -> seen.add(describe(message)));
+        MessageConsumer consumer = other.createSession().createConsumer(topic);
+        String[] texts = new String[100];
+        Arrays.setAll(texts, Integer::toString);
+        Future<Throwable> received = blocked(() -> catchThrowable(() -> assertReceivesOnly(consumer, texts)));
+        for (int i = 0; i < texts.length; i++) {
+            send(session, topic, texts[i]);
+            if (i % 5 == 0) {
+                other.stop();
+            }
+            if (i % 3 == 0) {
+                other.start();
+            }
+        }
+
+        assertThat(resultOf(received)).isNull();
+        eventually(() -> seen.size() >= texts.length);
+        assertThat(seen).containsExactly(texts);
+    }
+
+    @Test
     void closeEndsABlockedReceiveWithNull() throws Exception {
         MessageConsumer consumer = session.createConsumer(queue);
         Future<Message> waiting = blocked(consumer::receive);

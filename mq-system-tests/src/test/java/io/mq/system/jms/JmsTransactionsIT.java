@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.jms.internal.spi.ConsumerExtras;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TransactionInProgressException;
@@ -72,6 +73,17 @@ class JmsTransactionsIT extends WithJms {
         transacted.rollback();
 
         assertReceivesOnly(consumer, "a#2", "b#2");
+    }
+
+    @Test
+    void aFullTransactionRefusesTheSendAndCanStillCommit() throws Exception {
+        Session transacted = connect("transactionBytesMax=10000").createSession(Session.SESSION_TRANSACTED);
+        String large = "x".repeat(3000);
+        send(transacted, queue, large);
+
+        assertThatThrownBy(() -> send(transacted, queue, large)).isInstanceOf(ResourceAllocationException.class);
+        transacted.commit();
+        assertQueueHolds(large);
     }
 
     @Test
