@@ -5,10 +5,12 @@ import io.grpc.TlsChannelCredentials;
 import io.mq.shaded.io.grpc.util.AdvancedTlsX509KeyManager;
 import io.mq.shaded.io.grpc.util.AdvancedTlsX509TrustManager;
 import io.mq.shaded.io.grpc.util.CertificateUtils;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -90,7 +92,11 @@ public final class TlsFiles {
     }
 
     private static X509Certificate[] certificates(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
+        try {
+            // "mq secure --client" writes the key into the same file, and Java would parse it as a certificate.
+            String pem = Files.readString(file, StandardCharsets.ISO_8859_1)
+                    .replaceAll("-----BEGIN PRIVATE KEY-----[^-]*-----END PRIVATE KEY-----", "");
+            InputStream in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
             X509Certificate[] found = CertificateUtils.getX509Certificates(in);
             if (found.length == 0) {
                 throw new CertificateException("empty");
