@@ -88,6 +88,4 @@ public class MqConnectionFactory extends ConnectionOptions implements QueueConne
     public JMSContext createContext(String user, String password, int sessionMode) {
         return new MqContext(Unchecked.call(() -> createConnection(user, password)), sessionMode);
     }
-
-    
 }

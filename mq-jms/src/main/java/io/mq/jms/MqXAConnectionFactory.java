@@ -67,6 +67,4 @@ public class MqXAConnectionFactory extends MqConnectionFactory
     public XAJMSContext createXAContext(String user, String password) {
         return new MqXaContext(Unchecked.call(() -> createXAConnection(user, password)));
     }
-
-    
 }

@@ -3,8 +3,6 @@ package io.mq.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.jms.MqConnectionFactory;
-import io.mq.jms.MqXAConnectionFactory;
 import io.mq.jms.internal.client.Option;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;
@@ -42,8 +40,9 @@ class MqConnectionFactoryTest {
 
     @BeforeEach
     void open() throws IOException {
-        silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-        factory = new MqConnectionFactory("127.0.0.1:" + silent.getLocalPort() + "?lazyConnect=true&requestTimeoutMillis=50&idleTimeoutMillis=0");
+        silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        factory = new MqConnectionFactory(
+                "127.0.0.1:" + silent.getLocalPort() + "?lazyConnect=true&requestTimeoutMillis=50&idleTimeoutMillis=0");
     }
 
     @AfterEach
@@ -54,8 +53,10 @@ class MqConnectionFactoryTest {
     @Test
     void optionsComeFromTheUrlAndSurviveSerialization() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new ObjectOutputStream(bytes).writeObject(new MqXAConnectionFactory("a:1, b:2?clientID=x&password=s+%26=&prefetch=0"));
-        var copy = (MqXAConnectionFactory) new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
+        new ObjectOutputStream(bytes)
+                .writeObject(new MqXAConnectionFactory("a:1, b:2?clientID=x&password=s+%26=&prefetch=0"));
+        var copy = (MqXAConnectionFactory)
+                new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
 
         assertThat(copy.getOptions()).isEqualTo(Map.of("clientId", "x", "password", "s+&=", "prefetch", "0"));
         assertThat(copy).hasToString("MqXAConnectionFactory[a:1,b:2]");
@@ -74,7 +75,8 @@ class MqConnectionFactoryTest {
         assertThat(Introspector.getBeanInfo(MqConnectionFactory.class).getPropertyDescriptors())
                 .filteredOn(property -> property.getReadMethod() != null && property.getWriteMethod() != null)
                 .extracting(PropertyDescriptor::getName)
-                .containsAll(Arrays.stream(Option.values()).map(Option::toString).toList());
+                .containsAll(
+                        Arrays.stream(Option.values()).map(Option::toString).toList());
     }
 
     @Test
@@ -85,7 +87,8 @@ class MqConnectionFactoryTest {
             assertThat(reported.get(1, TimeUnit.MINUTES).getErrorCode()).isEqualTo("UNAVAILABLE");
 
             factory.setLazyConnect(false);
-            assertThatThrownBy(factory::createConnection).hasMessageContaining("cannot connect to mq at " + factory.getUrl());
+            assertThatThrownBy(factory::createConnection)
+                    .hasMessageContaining("cannot connect to mq at " + factory.getUrl());
         }
     }
 
@@ -110,7 +113,10 @@ class MqConnectionFactoryTest {
         try (QueueConnection queues = factory.createQueueConnection();
                 TopicConnection topics = factory.createTopicConnection()) {
             assertRefuses(Connection.class, queues, ".*(Durable|Shared).*");
-            assertRefuses(Session.class, queues.createQueueSession(true, 0), ".*(Topic|Durable|Shared).*|unsubscribe|recover");
+            assertRefuses(
+                    Session.class,
+                    queues.createQueueSession(true, 0),
+                    ".*(Topic|Durable|Shared).*|unsubscribe|recover");
             assertRefuses(Session.class, topics.createTopicSession(false, 1), ".*(Queue|Browser)|commit|rollback");
             assertThatThrownBy(() -> queues.createSession(101)).hasMessageContaining("mode is 101");
         }
@@ -119,8 +125,11 @@ class MqConnectionFactoryTest {
     private static void assertRefuses(Class<?> type, Object target, String namePattern) {
         for (Method method : type.getMethods()) {
             if (method.getName().matches(namePattern)) {
-                Object[] zeros = Arrays.stream(method.getParameterTypes()).map(parameter -> Array.get(Array.newInstance(parameter, 1), 0)).toArray();
-                assertThatThrownBy(() -> method.invoke(target, zeros), "%s", method).hasCauseInstanceOf(IllegalStateException.class);
+                Object[] zeros = Arrays.stream(method.getParameterTypes())
+                        .map(parameter -> Array.get(Array.newInstance(parameter, 1), 0))
+                        .toArray();
+                assertThatThrownBy(() -> method.invoke(target, zeros), "%s", method)
+                        .hasCauseInstanceOf(IllegalStateException.class);
             }
         }
     }

@@ -93,7 +93,8 @@ class ClusterIT extends ConsumersContract {
         }
         assertThat(read(follower, acknowledged.size())).isEqualTo(acknowledged);
 
-        JmsFailoverChecks.assertSurvives(List.of(servers.grpcAddress(0), servers.grpcAddress(1)), () -> servers.kill(0));
+        JmsFailoverChecks.assertSurvives(
+                List.of(servers.grpcAddress(0), servers.grpcAddress(1)), () -> servers.kill(0));
         publishWithRetry(follower, "after");
         acknowledged.add("after");
 

@@ -128,7 +128,11 @@ class SecureIT {
                             .isEqualTo("from before");
                     assertCertificateSignsIn(server, options, administrator);
                     assertJwtSignsIn(server, sso, administrator);
-JmsSecurityChecks.assertEnforced(server.grpcAddress(), administrator.authorities().orElseThrow(), directory.resolve("shop.pem"), (method, path, json) -> change(server, administrator, method, path, json));
+                    JmsSecurityChecks.assertEnforced(
+                            server.grpcAddress(),
+                            administrator.authorities().orElseThrow(),
+                            directory.resolve("shop.pem"),
+                            (method, path, json) -> change(server, administrator, method, path, json));
                 } else {
                     assertEveryCallIsAuthorized(server, administrator);
                     assertUnknownNameIsAWrongPassword(server, administrator);

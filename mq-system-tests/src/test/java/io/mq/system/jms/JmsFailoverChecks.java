@@ -23,7 +23,8 @@ public final class JmsFailoverChecks {
 
     /** Checks that a connection keeps its transaction, subscription, temporary queue and client id. */
     public static void assertSurvives(List<String> addresses, Runnable killLeader) throws JMSException {
-        var factory = new MqConnectionFactory(String.join(",", addresses) + "?clientId=survivor&idleTimeoutMillis=0&requestTimeoutMillis=30000");
+        var factory = new MqConnectionFactory(
+                String.join(",", addresses) + "?clientId=survivor&idleTimeoutMillis=0&requestTimeoutMillis=30000");
         try (Connection connection = factory.createConnection()) {
             List<JMSException> reported = new CopyOnWriteArrayList<>();
             connection.setExceptionListener(reported::add);

@@ -136,7 +136,8 @@ class JmsListenersIT extends WithJms {
         CompletableFuture<List<Throwable>> refusals = new CompletableFuture<>();
         consumer.setMessageListener(message -> {
             Unchecked.run(consumer::close);
-            refusals.complete(Arrays.asList(catchThrowable(own::close), catchThrowable(connection::stop), catchThrowable(connection::close)));
+            refusals.complete(Arrays.asList(
+                    catchThrowable(own::close), catchThrowable(connection::stop), catchThrowable(connection::close)));
         });
 
         assertThat(resultOf(refusals)).hasOnlyElementsOfType(IllegalStateException.class);
@@ -151,7 +152,10 @@ class JmsListenersIT extends WithJms {
         CompletionListener listener = new CompletionListener() {
             @Override
             public void onCompletion(Message message) {
-                refusals.addAll(Arrays.asList(catchThrowable(producer::close), catchThrowable(session::close), catchThrowable(connection::close)));
+                refusals.addAll(Arrays.asList(
+                        catchThrowable(producer::close),
+                        catchThrowable(session::close),
+                        catchThrowable(connection::close)));
                 seen.add(describe(message));
             }
 

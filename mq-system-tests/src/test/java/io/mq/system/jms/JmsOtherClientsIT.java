@@ -33,7 +33,10 @@ class JmsOtherClientsIT extends WithJms {
     }
 
     private static String call(HttpRequest.Builder request) throws Exception {
-        var response = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build().send(request.build(), BodyHandlers.ofString());
+        var response = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(request.build(), BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
         return response.body();
     }
@@ -55,8 +58,10 @@ class JmsOtherClientsIT extends WithJms {
         MessageConsumer consumer = session.createConsumer(queue, "amount > 5");
         call(request("/messages?header.amount=7&header.content-type=text/plain").POST(BodyPublishers.ofString("rest")));
         Producer producer = client().producer(name);
-        producer.send(io.mq.client.Message.of("small").withHeader("amount", "1")).join();
-        producer.send(io.mq.client.Message.of("grpc").withHeader("amount", "9").withKey("k")).join();
+        producer.send(io.mq.client.Message.of("small").withHeader("amount", "1"))
+                .join();
+        producer.send(io.mq.client.Message.of("grpc").withHeader("amount", "9").withKey("k"))
+                .join();
 
         assertThat(next(consumer)).isEqualTo("rest");
         Message bytes = consumer.receive(PATIENCE_MILLIS);
@@ -89,7 +94,8 @@ class JmsOtherClientsIT extends WithJms {
         QueueAdmin operator = admin.queue(name, name);
         eventually(() -> System.currentTimeMillis() > sent.getJMSExpiration());
 
-        Message dead = session.createConsumer(session.createQueue(name + ".dlq")).receive(PATIENCE_MILLIS);
+        Message dead =
+                session.createConsumer(session.createQueue(name + ".dlq")).receive(PATIENCE_MILLIS);
         assertThat(describe(dead)).isEqualTo("poison");
         MessagePlace place = new MessagePlace(0, dead.getLongProperty("mq.dead.offset"));
         assertThat(admin.explain(name, name, place).join().state()).isEqualTo(DeliveryState.DEAD);

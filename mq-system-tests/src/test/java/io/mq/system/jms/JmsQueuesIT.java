@@ -32,7 +32,8 @@ class JmsQueuesIT extends WithJms {
         for (int prefetch : new int[] {0, 1, 100}) {
             send(session, queue, texts);
             try (Connection other = connect("prefetch=" + prefetch)) {
-                assertReceivesOnly(other.createSession(Session.DUPS_OK_ACKNOWLEDGE).createConsumer(queue), texts);
+                assertReceivesOnly(
+                        other.createSession(Session.DUPS_OK_ACKNOWLEDGE).createConsumer(queue), texts);
             }
         }
         assertQueueHolds();
@@ -64,7 +65,9 @@ class JmsQueuesIT extends WithJms {
         assertThatThrownBy(() -> fixed.send(message, null)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> fixed.send(message, 0, 4, 0)).hasMessageContaining("delivery mode");
         assertThatThrownBy(() -> fixed.send(message, 1, 10, 0)).hasMessageContaining("priority");
-        assertThatThrownBy(() -> fixed.send(session.createTextMessage("x".repeat(110_000)))).isInstanceOf(JMSException.class).hasMessageContaining("TOO_LARGE");
+        assertThatThrownBy(() -> fixed.send(session.createTextMessage("x".repeat(110_000))))
+                .isInstanceOf(JMSException.class)
+                .hasMessageContaining("TOO_LARGE");
         message.setLongProperty("_AMQ_SCHED_DELIVERY", 1);
         assertThatThrownBy(() -> fixed.send(message)).hasMessageContaining("setDeliveryDelay");
         assertQueueHolds();
@@ -75,7 +78,8 @@ class JmsQueuesIT extends WithJms {
         send(session, queue, "a", "b", "c");
         for (String text : List.of("a", "b", "c")) {
             try (Connection brief = connect("")) {
-                assertThat(describe(brief.createSession().createConsumer(queue).receiveNoWait())).isEqualTo(text);
+                assertThat(describe(brief.createSession().createConsumer(queue).receiveNoWait()))
+                        .isEqualTo(text);
             }
         }
     }
@@ -116,9 +120,11 @@ class JmsQueuesIT extends WithJms {
         send(session, queue, "a", "b");
         try (JMSContext context = factory("").createContext()) {
             JMSConsumer consumer = context.createConsumer(queue);
-            assertThatThrownBy(() -> consumer.receiveBody(Map.class, PATIENCE_MILLIS)).isInstanceOf(MessageFormatRuntimeException.class);
+            assertThatThrownBy(() -> consumer.receiveBody(Map.class, PATIENCE_MILLIS))
+                    .isInstanceOf(MessageFormatRuntimeException.class);
             assertThat(describe(consumer.receive(PATIENCE_MILLIS))).isEqualTo("a");
-            assertThatThrownBy(() -> consumer.receiveBody(Map.class, PATIENCE_MILLIS)).isInstanceOf(MessageFormatRuntimeException.class);
+            assertThatThrownBy(() -> consumer.receiveBody(Map.class, PATIENCE_MILLIS))
+                    .isInstanceOf(MessageFormatRuntimeException.class);
         }
         assertQueueHolds("b");
     }
@@ -128,7 +134,9 @@ class JmsQueuesIT extends WithJms {
         send(session, queue, "a", "b", "c");
         Enumeration<?> browsed = session.createBrowser(queue, "text <> 'a'").getEnumeration();
 
-        assertThat(Collections.list(browsed)).map(message -> describe((Message) message)).containsExactly("b", "c");
+        assertThat(Collections.list(browsed))
+                .map(message -> describe((Message) message))
+                .containsExactly("b", "c");
         assertReceivesOnly(session.createConsumer(queue, "text = 'b'"), "b");
         assertQueueHolds("a", "c");
     }
@@ -155,7 +163,9 @@ class JmsQueuesIT extends WithJms {
         producer.send(session.createMessage());
 
         Message received = session.createConsumer(queue).receive(PATIENCE_MILLIS);
-        assertThat(received.getJMSDeliveryTime()).isEqualTo(received.getJMSTimestamp() + 300).isLessThanOrEqualTo(System.currentTimeMillis());
+        assertThat(received.getJMSDeliveryTime())
+                .isEqualTo(received.getJMSTimestamp() + 300)
+                .isLessThanOrEqualTo(System.currentTimeMillis());
     }
 
     @Test
@@ -187,6 +197,7 @@ class JmsQueuesIT extends WithJms {
     void oneNameCannotBeBothAQueueAndATopic() throws Exception {
         send(session, queue, "a");
 
-        assertThatThrownBy(() -> send(session, session.createTopic(name), "b")).isInstanceOf(InvalidDestinationException.class);
+        assertThatThrownBy(() -> send(session, session.createTopic(name), "b"))
+                .isInstanceOf(InvalidDestinationException.class);
     }
 }

@@ -28,7 +28,8 @@ public final class JmsSecurityChecks {
     private JmsSecurityChecks() {}
 
     /** The certificate file also holds its key, and belongs to a user who may not publish. */
-    public static void assertEnforced(String address, Path authorities, Path certificate, Administrator administrator) throws Exception {
+    public static void assertEnforced(String address, Path authorities, Path certificate, Administrator administrator)
+            throws Exception {
         administrator.change("POST", "access/users", "{'name':'till','password':'right'}");
         administrator.change("PUT", "access/quotas", "{'user':'till','topics':3}");
         allow(administrator, "'create','publish','consume'", "topic:till.*", "topic:tmp.*");
@@ -39,7 +40,8 @@ public final class JmsSecurityChecks {
 
         try (Connection connection = factory.createConnection("till", "right")) {
             assertThatThrownBy(factory::createConnection).isInstanceOf(JMSSecurityException.class);
-            assertThatThrownBy(() -> factory.createContext("till", "wrong")).isInstanceOf(JMSSecurityRuntimeException.class);
+            assertThatThrownBy(() -> factory.createContext("till", "wrong"))
+                    .isInstanceOf(JMSSecurityRuntimeException.class);
             connection.start();
             assertRulesAndQuota(connection.createSession());
         }
@@ -47,7 +49,8 @@ public final class JmsSecurityChecks {
         factory.setCertificateFile(certificate.toString());
         factory.setKeyFile(certificate.toString());
         try (Connection connection = factory.createConnection()) {
-            assertThatThrownBy(() -> send(connection.createSession(), new MqQueue("till.sales"), "a")).hasMessageContaining("PERMISSION_DENIED");
+            assertThatThrownBy(() -> send(connection.createSession(), new MqQueue("till.sales"), "a"))
+                    .hasMessageContaining("PERMISSION_DENIED");
         }
     }
 
@@ -62,12 +65,16 @@ public final class JmsSecurityChecks {
         session.unsubscribe("s");
 
         assertThatThrownBy(() -> send(session, new MqQueue("other"), "a")).isInstanceOf(JMSSecurityException.class);
-        assertThatThrownBy(() -> send(session, new MqQueue("till.fourth"), "a")).isInstanceOf(ResourceAllocationException.class);
+        assertThatThrownBy(() -> send(session, new MqQueue("till.fourth"), "a"))
+                .isInstanceOf(ResourceAllocationException.class);
     }
 
     private static void allow(Administrator administrator, String operations, String... resources) throws Exception {
         for (String resource : resources) {
-            administrator.change("POST", "access/rules", "{'user':'till','operations':[%s],'resource':'%s'}".formatted(operations, resource));
+            administrator.change(
+                    "POST",
+                    "access/rules",
+                    "{'user':'till','operations':[%s],'resource':'%s'}".formatted(operations, resource));
         }
     }
 }

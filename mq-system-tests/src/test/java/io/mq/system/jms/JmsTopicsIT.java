@@ -105,11 +105,14 @@ class JmsTopicsIT extends WithJms {
 
     @Test
     void aRequestorGetsItsReplyThroughATemporaryQueue() throws Exception {
-        session.createConsumer(queue).setMessageListener(request -> Unchecked.run(() -> send(session, request.getJMSReplyTo(), "re: " + describe(request))));
+        session.createConsumer(queue)
+                .setMessageListener(request ->
+                        Unchecked.run(() -> send(session, request.getJMSReplyTo(), "re: " + describe(request))));
         QueueSession asking = ((QueueConnection) connect("")).createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         QueueRequestor requestor = new QueueRequestor(asking, queue);
 
-        assertThat(describe(resultOf(blocked(() -> requestor.request(asking.createTextMessage("a")))))).isEqualTo("re: a");
+        assertThat(describe(resultOf(blocked(() -> requestor.request(asking.createTextMessage("a"))))))
+                .isEqualTo("re: a");
         requestor.close();
     }
 

@@ -113,7 +113,9 @@ class JmsTransactionsIT extends WithJms {
         assertQueueHolds();
 
         XAResource recovery = connect("").createXASession().getXAResource();
-        assertThat(recovery.recover(XAResource.TMSTARTRSCAN)).extracting(Xid::getGlobalTransactionId).contains(xid.getGlobalTransactionId());
+        assertThat(recovery.recover(XAResource.TMSTARTRSCAN))
+                .extracting(Xid::getGlobalTransactionId)
+                .contains(xid.getGlobalTransactionId());
         recovery.commit(xid, false);
         assertQueueHolds("from in");
     }

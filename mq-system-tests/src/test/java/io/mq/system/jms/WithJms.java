@@ -77,10 +77,11 @@ abstract class WithJms {
     }
 
     MqClient client() throws IOException {
-        return closedLater(MqClient.forAddresses(List.of(SharedServer.running().grpcAddress())).build());
+        return closedLater(MqClient.forAddresses(List.of(SharedServer.running().grpcAddress()))
+                .build());
     }
 
-    /** Sends each text as a message's body and as its property {@code text}. */
+    /** Sends each text as a message's body and as its property "text". */
     static void send(Session from, Destination to, String... texts) throws JMSException {
         for (String text : texts) {
             Message message = from.createTextMessage(text);
@@ -92,7 +93,8 @@ abstract class WithJms {
     /** Returns the message's text, followed by its delivery count if it is redelivered, as in {@code a#2}. */
     static String describe(Message message) {
         assertThat(message).isNotNull();
-        return Unchecked.call(() -> message.getBody(String.class) + (message.getJMSRedelivered() ? "#" + message.getIntProperty("JMSXDeliveryCount") : ""));
+        return Unchecked.call(() -> message.getBody(String.class)
+                + (message.getJMSRedelivered() ? "#" + message.getIntProperty("JMSXDeliveryCount") : ""));
     }
 
     static String next(MessageConsumer consumer) throws JMSException {
@@ -117,7 +119,9 @@ abstract class WithJms {
     }
 
     static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMillis(PATIENCE_MILLIS)).until(condition);
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMillis(PATIENCE_MILLIS))
+                .until(condition);
     }
 
     /** Starts the call in another thread, and returns once it blocks or ends. */

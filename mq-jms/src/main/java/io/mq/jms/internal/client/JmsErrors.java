@@ -31,12 +31,22 @@ public final class JmsErrors {
         }
         if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();
-            return linked(new JMSException("the thread was interrupted; a request in progress may still take effect"), failure);
+            return linked(
+                    new JMSException("the thread was interrupted; a request in progress may still take effect"),
+                    failure);
         }
         if (failure instanceof TimeoutException) {
-            return linked(new JMSException("the server did not respond in time; the request may still take effect", MqException.OUTCOME_UNKNOWN), failure);
+            return linked(
+                    new JMSException(
+                            "the server did not respond in time; the request may still take effect",
+                            MqException.OUTCOME_UNKNOWN),
+                    failure);
         }
-        return linked(failure instanceof java.lang.IllegalStateException ? new IllegalStateException(failure.getMessage()) : new JMSException(failure.getMessage()), failure);
+        return linked(
+                failure instanceof java.lang.IllegalStateException
+                        ? new IllegalStateException(failure.getMessage())
+                        : new JMSException(failure.getMessage()),
+                failure);
     }
 
     private static JMSException map(MqException failure) {
@@ -45,12 +55,27 @@ public final class JmsErrors {
         String field = failure.metadata().getOrDefault("field", "");
         return switch (code) {
             case "UNAUTHENTICATED", "PERMISSION_DENIED" -> new JMSSecurityException(text, code);
-            case "TOPIC_NOT_FOUND", "TOPIC_DELETED", "TOPIC_EXISTS", "GROUP_NOT_FOUND", "INVALID_NAME", "NOT_OWNER", "WRONG_ACK_MODE" -> new InvalidDestinationException(text, code);
+            case "TOPIC_NOT_FOUND",
+                    "TOPIC_DELETED",
+                    "TOPIC_EXISTS",
+                    "GROUP_NOT_FOUND",
+                    "INVALID_NAME",
+                    "NOT_OWNER",
+                    "WRONG_ACK_MODE" -> new InvalidDestinationException(text, code);
             case "CLIENT_ID_IN_USE" -> new InvalidClientIDException(text, code);
-            case "LIMIT_REACHED", "BROKER_BUSY", "DISK_FULL", "QUOTA_EXCEEDED", "BUFFER_FULL", "RESOURCE_EXHAUSTED", "TRANSACTION_TOO_LARGE" -> new ResourceAllocationException(text, code);
+            case "LIMIT_REACHED",
+                    "BROKER_BUSY",
+                    "DISK_FULL",
+                    "QUOTA_EXCEEDED",
+                    "BUFFER_FULL",
+                    "RESOURCE_EXHAUSTED",
+                    "TRANSACTION_TOO_LARGE" -> new ResourceAllocationException(text, code);
             case "CLIENT_CLOSED", "CONNECTION_LOST", "SUBSCRIPTION_IN_USE" -> new IllegalStateException(text, code);
             case "TRANSACTION_ROLLED_BACK" -> new TransactionRolledBackException(text, code);
-            default -> field.endsWith("selector") || field.endsWith("filter") ? new InvalidSelectorException(text, code) : new JMSException(text, code);
+            default ->
+                field.endsWith("selector") || field.endsWith("filter")
+                        ? new InvalidSelectorException(text, code)
+                        : new JMSException(text, code);
         };
     }
 
@@ -63,7 +88,12 @@ public final class JmsErrors {
 
     /** Maps a failed commit. It is reported as rolled back only if that is certain. */
     public static JMSException ofCommit(MqException failure) {
-        return failure.isOutcomeUnknown() ? of(failure) : linked(new TransactionRolledBackException("the transaction was rolled back: " + failure.getMessage(), codeOf(failure)), failure);
+        return failure.isOutcomeUnknown()
+                ? of(failure)
+                : linked(
+                        new TransactionRolledBackException(
+                                "the transaction was rolled back: " + failure.getMessage(), codeOf(failure)),
+                        failure);
     }
 
     static JMSException linked(JMSException exception, Throwable cause) {

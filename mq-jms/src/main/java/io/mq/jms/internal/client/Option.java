@@ -58,8 +58,8 @@ public enum Option {
         return Arrays.stream(values())
                 .filter(option -> option.key.equalsIgnoreCase(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "mq has no option '%s'; remove it, or use one of %s".formatted(name, Arrays.toString(values()))));
+                .orElseThrow(() -> new IllegalArgumentException("mq has no option '%s'; remove it, or use one of %s"
+                        .formatted(name, Arrays.toString(values()))));
     }
 
     String defaultValue() {

@@ -33,7 +33,8 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
             throw new IllegalArgumentException(
                     "expected a URL of the form host:port[,host:port...][?name=value&...], without a scheme such as tcp://");
         }
-        List<String> servers = Arrays.stream(parts[0].split(",", -1)).map(String::strip).toList();
+        List<String> servers =
+                Arrays.stream(parts[0].split(",", -1)).map(String::strip).toList();
         MqClient.Builder unusedAfterValidation = MqClient.forAddresses(servers);
         Options result = new Options(servers, values);
         if (parts.length == 1 || parts[1].isEmpty()) {

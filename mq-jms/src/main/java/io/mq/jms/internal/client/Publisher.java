@@ -52,7 +52,10 @@ public final class Publisher {
 
         synchronized Producer open() {
             if (producer == null) {
-                producer = client.producer(ProducerConfig.builder(topic).deliveryTimeout(timeout).blockMax(timeout).build());
+                producer = client.producer(ProducerConfig.builder(topic)
+                        .deliveryTimeout(timeout)
+                        .blockMax(timeout)
+                        .build());
             }
             return producer;
         }
@@ -127,7 +130,8 @@ public final class Publisher {
     }
 
     private boolean tryEvict() {
-        Optional<Outlet> idle = outlets.values().stream().filter(Outlet::isReplaceable).findFirst();
+        Optional<Outlet> idle =
+                outlets.values().stream().filter(Outlet::isReplaceable).findFirst();
         idle.ifPresent(outlet -> outlets.remove(outlet.topic).close());
         return idle.isPresent();
     }
@@ -136,7 +140,8 @@ public final class Publisher {
     private void end(Outlet outlet, RuntimeException failure) {
         synchronized (outlets) {
             outlet.pending--;
-            outlet.hasFailed = failure instanceof MqException refused && !refused.reason().endsWith("_TOO_LARGE");
+            outlet.hasFailed =
+                    failure instanceof MqException refused && !refused.reason().endsWith("_TOO_LARGE");
         }
     }
 }

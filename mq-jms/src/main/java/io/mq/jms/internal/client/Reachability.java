@@ -86,7 +86,8 @@ public final class Reachability {
             if (failure == null) {
                 periodicFailures.set(0);
             } else if (periodicFailures.incrementAndGet() == FAILURES_REPORTED_AT) {
-                watchers.forEach(watcher -> watcher.onException(unreachable("the connection keeps trying", JmsErrors.of(failure))));
+                watchers.forEach(watcher ->
+                        watcher.onException(unreachable("the connection keeps trying", JmsErrors.of(failure))));
             }
         });
     }

@@ -29,7 +29,14 @@ public final class SharedClient {
     private static final int IDLE_CLIENTS_MAX = 8;
 
     /** The options in which the connections of one client may differ. */
-    private static final Set<Option> PER_CONNECTION = EnumSet.of(Option.CLIENT_ID, Option.PREFETCH, Option.AUTO_CREATE, Option.MAX_ATTEMPTS, Option.REDELIVERY_DELAY_MILLIS, Option.ALLOWED_CLASSES, Option.LAZY_CONNECT);
+    private static final Set<Option> PER_CONNECTION = EnumSet.of(
+            Option.CLIENT_ID,
+            Option.PREFETCH,
+            Option.AUTO_CREATE,
+            Option.MAX_ATTEMPTS,
+            Option.REDELIVERY_DELAY_MILLIS,
+            Option.ALLOWED_CLASSES,
+            Option.LAZY_CONNECT);
 
     /** The open clients. Also the lock for {@link #connections} and {@link #expiry}. */
     private static final List<SharedClient> OPEN = new ArrayList<>();
@@ -86,7 +93,8 @@ public final class SharedClient {
     private static MqClient build(Options options) {
         MqClient.Builder builder = MqClient.forAddresses(options.addresses())
                 .deadline(options.millis(Option.REQUEST_TIMEOUT_MILLIS))
-                .transactionBytesMax(options.number(Option.TRANSACTION_BYTES_MAX)).callbackExecutor(Runnable::run);
+                .transactionBytesMax(options.number(Option.TRANSACTION_BYTES_MAX))
+                .callbackExecutor(Runnable::run);
         if (options.text(Option.CA_FILE) != null) {
             builder.tls(Path.of(options.text(Option.CA_FILE)));
         } else if (options.flag(Option.TLS)) {

@@ -102,7 +102,9 @@ public class MqConnection implements QueueConnection, TopicConnection {
     private MqSession session(Domain kind, boolean transacted, int mode) throws JMSException {
         requireOpen();
         if (!transacted && (mode < Session.AUTO_ACKNOWLEDGE || mode > Session.DUPS_OK_ACKNOWLEDGE)) {
-            throw new JMSException("the acknowledgement mode is " + mode + ", expected AUTO_ACKNOWLEDGE, CLIENT_ACKNOWLEDGE or DUPS_OK_ACKNOWLEDGE, or a transacted session");
+            throw new JMSException(
+                    "the acknowledgement mode is " + mode
+                            + ", expected AUTO_ACKNOWLEDGE, CLIENT_ACKNOWLEDGE or DUPS_OK_ACKNOWLEDGE, or a transacted session");
         }
         return add(onClose -> new MqSession(scope, kind, transacted ? Session.SESSION_TRANSACTED : mode, onClose));
     }
@@ -128,7 +130,8 @@ public class MqConnection implements QueueConnection, TopicConnection {
     public void setClientID(String id) throws JMSException {
         synchronized (lock) {
             if (getClientID() != null || isUsed) {
-                throw new IllegalStateException("the connection already has a client id or is in use; set the id once, right after creating it");
+                throw new IllegalStateException(
+                        "the connection already has a client id or is in use; set the id once, right after creating it");
             }
             scope.claimClientId(id);
         }
@@ -160,7 +163,10 @@ public class MqConnection implements QueueConnection, TopicConnection {
         reports.execute(() -> {
             ExceptionListener listener = exceptionListener;
             if (listener == null) {
-                LOG.log(Level.WARNING, "A connection without an ExceptionListener has a problem: {0}", failure.getMessage());
+                LOG.log(
+                        Level.WARNING,
+                        "A connection without an ExceptionListener has a problem: {0}",
+                        failure.getMessage());
             } else if (!isClosed) {
                 listener.onException(failure);
             }
@@ -227,7 +233,8 @@ public class MqConnection implements QueueConnection, TopicConnection {
 
     private void requireOutsideListener(String action) throws JMSException {
         if (Consumers.isListenerOf(scope)) {
-            throw new IllegalStateException("a MessageListener must not " + action + " its own connection; use another thread");
+            throw new IllegalStateException(
+                    "a MessageListener must not " + action + " its own connection; use another thread");
         }
     }
 
@@ -243,38 +250,45 @@ public class MqConnection implements QueueConnection, TopicConnection {
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Destination destination, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(
+            Destination destination, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(domain);
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Queue queue, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(
+            Queue queue, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(domain);
     }
 
     @Override
-    public ConnectionConsumer createConnectionConsumer(Topic topic, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createConnectionConsumer(
+            Topic topic, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(domain);
     }
 
     @Override
-    public ConnectionConsumer createSharedConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createSharedConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(Domain.TOPICS);
     }
 
     @Override
-    public ConnectionConsumer createDurableConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createDurableConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(Domain.TOPICS);
     }
 
     @Override
-    public ConnectionConsumer createSharedDurableConnectionConsumer(Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
+    public ConnectionConsumer createSharedDurableConnectionConsumer(
+            Topic topic, String name, String selector, ServerSessionPool pool, int messagesMax) throws JMSException {
         throw noConnectionConsumer(Domain.TOPICS);
     }
 
     private JMSException noConnectionConsumer(Domain needed) throws JMSException {
         requireOpen();
         domain.require(needed);
-        return new JMSException("mq has no ConnectionConsumer, which is optional; use a MessageListener or mq's resource adapter");
+        return new JMSException(
+                "mq has no ConnectionConsumer, which is optional; use a MessageListener or mq's resource adapter");
     }
 }

@@ -9,7 +9,10 @@ import java.util.Optional;
 /** Describes this provider. */
 final class MqMetaData implements ConnectionMetaData {
     /** The version in the jar's manifest, which is absent if the classes are not in their own jar. */
-    private static final String VERSION = Optional.ofNullable(MqMetaData.class.getPackage().getImplementationVersion()).filter(version -> version.matches("\\d+\\.\\d+.*")).orElse("0.0");
+    private static final String VERSION = Optional.ofNullable(
+                    MqMetaData.class.getPackage().getImplementationVersion())
+            .filter(version -> version.matches("\\d+\\.\\d+.*"))
+            .orElse("0.0");
 
     @Override
     public String getJMSVersion() {

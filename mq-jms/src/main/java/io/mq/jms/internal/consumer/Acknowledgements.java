@@ -41,7 +41,9 @@ public final class Acknowledgements {
     }
 
     boolean isAutomatic() {
-        return mode != Session.CLIENT_ACKNOWLEDGE && mode != Session.SESSION_TRANSACTED && transaction.get().isEmpty();
+        return mode != Session.CLIENT_ACKNOWLEDGE
+                && mode != Session.SESSION_TRANSACTED
+                && transaction.get().isEmpty();
     }
 
     /**
@@ -93,7 +95,10 @@ public final class Acknowledgements {
             return;
         }
         try {
-            CompletableFuture.allOf(takeAll().entrySet().stream().map(held -> held.getKey().ackAsync(held.getValue())).toArray(CompletableFuture<?>[]::new)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(takeAll().entrySet().stream()
+                            .map(held -> held.getKey().ackAsync(held.getValue()))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException | MqException e) {
             throw JmsErrors.of(e);
         }

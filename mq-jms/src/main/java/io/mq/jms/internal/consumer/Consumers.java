@@ -36,7 +36,8 @@ public final class Consumers {
     public MqConsumer create(Destination destination, String selector, Subscription subscription) throws JMSException {
         String condition = selector == null || selector.isBlank() ? "" : selector;
         Source source = scope.sources().open(MqDestination.from(destination), condition, subscription);
-        MqConsumer consumer = new MqConsumer(this, source, condition.isEmpty() ? null : condition, subscription.noLocal());
+        MqConsumer consumer =
+                new MqConsumer(this, source, condition.isEmpty() ? null : condition, subscription.noLocal());
         consumers.add(consumer);
         if (isClosing && !isListenerThread()) {
             consumer.close();

@@ -40,7 +40,8 @@ final class Inbox {
     /** Returns the next message, or null if {@code poll} gives none. */
     Delivery next(Supplier<Optional<LeasedMessage>> poll) {
         while (true) {
-            LeasedMessage leased = Optional.ofNullable(putBack.getAndSet(null)).or(poll).orElse(null);
+            LeasedMessage leased =
+                    Optional.ofNullable(putBack.getAndSet(null)).or(poll).orElse(null);
             if (leased == null) {
                 return null;
             }

@@ -32,7 +32,8 @@ public final class MqBrowser implements QueueBrowser {
     }
 
     /** Creates a browser, and has the broker check the queue and the selector. */
-    public static QueueBrowser open(ConnectionScope scope, Queue queue, String selector, BooleanSupplier isSessionClosed) throws JMSException {
+    public static QueueBrowser open(
+            ConnectionScope scope, Queue queue, String selector, BooleanSupplier isSessionClosed) throws JMSException {
         MqBrowser browser = new MqBrowser(scope, MqDestination.from(queue), selector, isSessionClosed);
         scope.resolver().resolve(browser.queue);
         if (browser.selector != null) {
@@ -44,7 +45,11 @@ public final class MqBrowser implements QueueBrowser {
     private Page<QueuedMessage> fetch(String token) throws JMSException {
         requireOpen();
         Admin admin = scope.shared().client().admin();
-        return scope.resolver().using(queue, topic -> JmsErrors.await(admin.queue(topic, topic).browse(selector == null ? "" : Sources.strict(selector), token)));
+        return scope.resolver()
+                .using(
+                        queue,
+                        topic -> JmsErrors.await(admin.queue(topic, topic)
+                                .browse(selector == null ? "" : Sources.strict(selector), token)));
     }
 
     @Override
@@ -52,6 +57,7 @@ public final class MqBrowser implements QueueBrowser {
         return new Cursor(fetch(""));
     }
 
+    @SuppressWarnings("JdkObsolete") // QueueBrowser prescribes the type.
     private final class Cursor implements Enumeration<Message> {
         private Page<QueuedMessage> page;
         private int index;

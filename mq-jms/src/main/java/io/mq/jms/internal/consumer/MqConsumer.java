@@ -166,13 +166,17 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
     }
 
     private Delivery awaitDelivery(long timeoutMillis) throws InterruptedException {
-        long nanos = timeoutMillis == 0 ? FOREVER_NANOS : Math.min(FOREVER_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMillis)));
+        long nanos = timeoutMillis == 0
+                ? FOREVER_NANOS
+                : Math.min(FOREVER_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMillis)));
         long deadline = System.nanoTime() + nanos;
-        if (!gate.await(session.previousAcknowledgedOr(this::isClosing), Math.max(nanos, ACKNOWLEDGEMENT_WAIT.toNanos()))) {
+        if (!gate.await(
+                session.previousAcknowledgedOr(this::isClosing), Math.max(nanos, ACKNOWLEDGEMENT_WAIT.toNanos()))) {
             return null;
         }
         while (gate.await(() -> isClosing || mayReceive(), deadline - System.nanoTime()) && !isClosing) {
-            Delivery delivery = inbox.next(() -> source.receiver().poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
+            Delivery delivery = inbox.next(() ->
+                    source.receiver().poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
             if (delivery == null && Thread.interrupted()) {
                 throw new InterruptedException();
             }

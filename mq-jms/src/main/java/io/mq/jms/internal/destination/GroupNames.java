@@ -18,7 +18,8 @@ final class GroupNames {
     private GroupNames() {}
 
     static String of(boolean isDurable, String clientId, String name) {
-        return (isDurable ? "jms.durable." : "jms.shared.") + (clientId == null ? "" : escape(clientId, false)) + "." + escape(name, true);
+        return (isDurable ? "jms.durable." : "jms.shared.") + (clientId == null ? "" : escape(clientId, false)) + "."
+                + escape(name, true);
     }
 
     /** Replaces each other UTF-8 byte than a letter, digit or hyphen by an underscore and two hexadecimal digits. */

@@ -33,7 +33,10 @@ public final class Resolver {
             requireNoConflict(name, isQueue);
             boolean create = options.flag(Option.AUTO_CREATE) && !destination.isTemporary();
             Destinations destinations = shared.client().destinations();
-            JmsErrors.run(isQueue ? () -> destinations.ensureQueue(name, create, options.number(Option.MAX_ATTEMPTS)) : () -> destinations.ensureTopic(name, create));
+            JmsErrors.run(
+                    isQueue
+                            ? () -> destinations.ensureQueue(name, create, options.number(Option.MAX_ATTEMPTS))
+                            : () -> destinations.ensureTopic(name, create));
             shared.known().add(name, isQueue);
         }
         return name;
@@ -42,7 +45,9 @@ public final class Resolver {
     /** Otherwise a queue would silently receive the messages of a topic with the same name, and the reverse. */
     private void requireNoConflict(String name, boolean isQueue) throws JMSException {
         if (shared.known().contains(name, !isQueue)) {
-            throw new InvalidDestinationException("'%s' is already used as a %s; queues and topics share one namespace, so rename one of them".formatted(name, isQueue ? "topic" : "queue"));
+            throw new InvalidDestinationException(
+                    "'%s' is already used as a %s; queues and topics share one namespace, so rename one of them"
+                            .formatted(name, isQueue ? "topic" : "queue"));
         }
     }
 

@@ -83,7 +83,8 @@ public final class Sources implements TemporaryOwner {
     private Claim requireConsumable(MqDestination destination) throws JMSException {
         Claim claim = temporaries.get(destination);
         if (claim == null && destination.isTemporary()) {
-            throw new InvalidDestinationException(destination + " was deleted or belongs to another connection; only its creator can consume it");
+            throw new InvalidDestinationException(
+                    destination + " was deleted or belongs to another connection; only its creator can consume it");
         }
         return claim;
     }
@@ -92,19 +93,27 @@ public final class Sources implements TemporaryOwner {
     public Source open(MqDestination destination, String selector, Subscription subscription) throws JMSException {
         Claim temporary = requireConsumable(destination);
         if (destination instanceof Queue) {
-            return scope.resolver().using(destination, topic -> track(new Source(destination, topic, receiver(topic, topic, selector, temporary), () -> {})));
+            return scope.resolver()
+                    .using(
+                            destination,
+                            topic -> track(new Source(
+                                    destination, topic, receiver(topic, topic, selector, temporary), () -> {})));
         }
         if (subscription.isDurable() && temporary != null) {
-            throw new InvalidDestinationException("a temporary topic cannot have a durable subscription; use a non-durable one");
+            throw new InvalidDestinationException(
+                    "a temporary topic cannot have a durable subscription; use a non-durable one");
         }
         if (subscription.isDurable() && !subscription.isShared() && scope.clientId() == null) {
-            throw new IllegalStateException("an unshared durable subscription needs a client id; set one, or use a shared subscription");
+            throw new IllegalStateException(
+                    "an unshared durable subscription needs a client id; set one, or use a shared subscription");
         }
         String filter = subscription.noLocal() ? withoutLocal(selector) : selector;
         Claim claim = scope.resolver().using(destination, topic -> subscribe(topic, filter, subscription));
         try {
             QueueReceiver receiver = receiver(claim.name(), destination.brokerName(), "", claim);
-            Runnable detach = subscription.isDurable() ? () -> ConnectionScope.release(claim::close) : () -> scope.releaseAfter(receiver.ended(), claim::close);
+            Runnable detach = subscription.isDurable()
+                    ? () -> ConnectionScope.release(claim::close)
+                    : () -> scope.releaseAfter(receiver.ended(), claim::close);
             return track(new Source(destination, claim.name(), receiver, detach));
         } catch (JMSException e) {
             ConnectionScope.release(claim::close);
@@ -113,7 +122,8 @@ public final class Sources implements TemporaryOwner {
     }
 
     private String withoutLocal(String selector) {
-        String remote = "(\"%1$s\" IS NULL OR \"%1$s\" <> '%2$s')".formatted(ConnectionScope.ORIGIN_HEADER, scope.origin());
+        String remote =
+                "(\"%1$s\" IS NULL OR \"%1$s\" <> '%2$s')".formatted(ConnectionScope.ORIGIN_HEADER, scope.origin());
         return selector.isEmpty() ? remote : "(" + selector + ") AND " + remote;
     }
 
@@ -122,7 +132,9 @@ public final class Sources implements TemporaryOwner {
             return scope.claim(record -> record.subscribe(topic, filter));
         }
         String group = group(subscription.isDurable(), subscription.name());
-        return scope.claim(record -> subscription.isDurable() ? record.subscribeDurable(group, topic, filter, subscription.isShared()) : record.subscribeShared(group, topic, filter));
+        return scope.claim(record -> subscription.isDurable()
+                ? record.subscribeDurable(group, topic, filter, subscription.isShared())
+                : record.subscribeShared(group, topic, filter));
     }
 
     private String group(boolean isDurable, String name) throws JMSException {
@@ -134,7 +146,8 @@ public final class Sources implements TemporaryOwner {
 
     private QueueReceiver receiver(String group, String topic, String selector, Claim claim) throws JMSException {
         ReceiverConfig.Builder config = ReceiverConfig.group(group, topic)
-                .priorityOrder(true).prefetch(scope.options().number(Option.PREFETCH))
+                .priorityOrder(true)
+                .prefetch(scope.options().number(Option.PREFETCH))
                 .redeliveryDelay(scope.options().millis(Option.REDELIVERY_DELAY_MILLIS));
         if (!selector.isEmpty()) {
             config.selector(strict(selector));
@@ -177,12 +190,17 @@ public final class Sources implements TemporaryOwner {
             source.close();
         }
         if (!source.receiver().ended().isDone()) {
-            throw new IllegalStateException("the subscription '%s' is in use; close its consumers and acknowledge their messages first".formatted(name));
+            throw new IllegalStateException(
+                    "the subscription '%s' is in use; close its consumers and acknowledge their messages first"
+                            .formatted(name));
         }
     }
 
     private CompletableFuture<?> settled(Predicate<Source> which) {
-        return CompletableFuture.allOf(active.stream().filter(which).map(source -> source.receiver().ended()).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(active.stream()
+                .filter(which)
+                .map(source -> source.receiver().ended())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Returns a future that completes when no message is unsettled. */

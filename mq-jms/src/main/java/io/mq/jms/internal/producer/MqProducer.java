@@ -46,7 +46,8 @@ public final class MqProducer implements QueueSender, TopicPublisher {
     }
 
     @Override
-    public void send(Destination to, Message message, int deliveryMode, int priority, long timeToLive) throws JMSException {
+    public void send(Destination to, Message message, int deliveryMode, int priority, long timeToLive)
+            throws JMSException {
         sender.send(given(to), message, options(deliveryMode, priority, timeToLive), null);
     }
 
@@ -56,7 +57,8 @@ public final class MqProducer implements QueueSender, TopicPublisher {
     }
 
     @Override
-    public void send(Message message, int deliveryMode, int priority, long timeToLive, CompletionListener listener) throws JMSException {
+    public void send(Message message, int deliveryMode, int priority, long timeToLive, CompletionListener listener)
+            throws JMSException {
         sender.send(own(), message, options(deliveryMode, priority, timeToLive), required(listener));
     }
 
@@ -66,7 +68,14 @@ public final class MqProducer implements QueueSender, TopicPublisher {
     }
 
     @Override
-    public void send(Destination to, Message message, int deliveryMode, int priority, long timeToLive, CompletionListener listener) throws JMSException {
+    public void send(
+            Destination to,
+            Message message,
+            int deliveryMode,
+            int priority,
+            long timeToLive,
+            CompletionListener listener)
+            throws JMSException {
         sender.send(given(to), message, options(deliveryMode, priority, timeToLive), required(listener));
     }
 
@@ -76,7 +85,8 @@ public final class MqProducer implements QueueSender, TopicPublisher {
     }
 
     @Override
-    public void send(Queue queue, Message message, int deliveryMode, int priority, long timeToLive) throws JMSException {
+    public void send(Queue queue, Message message, int deliveryMode, int priority, long timeToLive)
+            throws JMSException {
         send((Destination) queue, message, deliveryMode, priority, timeToLive);
     }
 
@@ -96,7 +106,8 @@ public final class MqProducer implements QueueSender, TopicPublisher {
     }
 
     @Override
-    public void publish(Topic topic, Message message, int deliveryMode, int priority, long timeToLive) throws JMSException {
+    public void publish(Topic topic, Message message, int deliveryMode, int priority, long timeToLive)
+            throws JMSException {
         send(topic, message, deliveryMode, priority, timeToLive);
     }
 
@@ -109,7 +120,8 @@ public final class MqProducer implements QueueSender, TopicPublisher {
 
     private Destination given(Destination to) throws JMSException {
         if (getDestination() != null) {
-            throw new UnsupportedOperationException("the producer has a fixed destination; create it with null to name one in each send");
+            throw new UnsupportedOperationException(
+                    "the producer has a fixed destination; create it with null to name one in each send");
         }
         return to;
     }

@@ -9,7 +9,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The settings of one send. A time of 0 means no expiry, or no delay. */
-record SendOptions(int deliveryMode, int priority, long timeToLiveMillis, long delayMillis, boolean hasId, boolean hasTimestamp) {
+record SendOptions(
+        int deliveryMode, int priority, long timeToLiveMillis, long delayMillis, boolean hasId, boolean hasTimestamp) {
     /** The longest delay for which the broker schedules a message. */
     private static final Duration DELAY_MAX = Duration.ofDays(366);
 
@@ -43,7 +44,8 @@ record SendOptions(int deliveryMode, int priority, long timeToLiveMillis, long d
         message.setJMSPriority(checkPriority(priority));
         message.setJMSMessageID(hasId ? ID_PREFIX + LAST_ID.incrementAndGet() : null);
         message.setJMSTimestamp(hasTimestamp ? nowMillis : 0);
-        message.setJMSExpiration(timeToLiveMillis > 0 ? nowMillis + Math.min(timeToLiveMillis, Long.MAX_VALUE - nowMillis) : 0);
+        message.setJMSExpiration(
+                timeToLiveMillis > 0 ? nowMillis + Math.min(timeToLiveMillis, Long.MAX_VALUE - nowMillis) : 0);
         message.setJMSDeliveryTime(nowMillis + delayMillis);
         message.setJMSDestination(destination);
     }

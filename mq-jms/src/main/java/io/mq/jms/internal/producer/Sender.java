@@ -55,22 +55,28 @@ public final class Sender {
         if (listener == null) {
             scope.resolver().using(destination, topic -> JmsErrors.await(submit(topic, encoded, due, false)));
         } else {
-            completions.add(scope.resolver().using(destination, topic -> submit(topic, encoded, due, true)), message, listener);
+            completions.add(
+                    scope.resolver().using(destination, topic -> submit(topic, encoded, due, true)), message, listener);
         }
     }
 
     private io.mq.client.Message encode(Message message, MqDestination destination) throws JMSException {
         for (var instruction : FOREIGN_INSTRUCTIONS.entrySet()) {
             if (message.propertyExists(instruction.getKey())) {
-                throw new MessageFormatException("mq does not support the property " + instruction.getKey() + "; " + instruction.getValue());
+                throw new MessageFormatException(
+                        "mq does not support the property " + instruction.getKey() + "; " + instruction.getValue());
             }
         }
         var encoded = MessageEncoder.encode(message);
-        return destination instanceof Topic ? encoded.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : encoded;
+        return destination instanceof Topic
+                ? encoded.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin())
+                : encoded;
     }
 
-    private CompletableFuture<Void> submit(String topic, io.mq.client.Message message, Instant due, boolean isAsynchronous) throws JMSException {
-        Consumer<Transaction> add = due == null ? into -> into.send(topic, message) : into -> into.schedule(topic, message, due);
+    private CompletableFuture<Void> submit(
+            String topic, io.mq.client.Message message, Instant due, boolean isAsynchronous) throws JMSException {
+        Consumer<Transaction> add =
+                due == null ? into -> into.send(topic, message) : into -> into.schedule(topic, message, due);
         Publisher publisher = scope.shared().publisher();
         return JmsErrors.call(() -> {
             Optional<Transaction> current = transaction.get();

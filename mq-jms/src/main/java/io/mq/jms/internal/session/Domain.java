@@ -11,7 +11,10 @@ public enum Domain {
     /** Refuses the methods that a domain-specific interface inherits but must not offer. */
     public void require(Domain needed) throws IllegalStateException {
         if (this != BOTH && this != needed) {
-            throw new IllegalStateException(this == QUEUES ? "a QueueSession or QueueConnection has no topic operations; use a Session or Connection" : "a TopicSession or TopicConnection has no queue operations; use a Session or Connection");
+            throw new IllegalStateException(
+                    this == QUEUES
+                            ? "a QueueSession or QueueConnection has no topic operations; use a Session or Connection"
+                            : "a TopicSession or TopicConnection has no queue operations; use a Session or Connection");
         }
     }
 }

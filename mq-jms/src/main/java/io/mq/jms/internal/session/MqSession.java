@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 
 /** A session's transaction and life cycle. It exists only in the client, so creating one needs no request. */
 public class MqSession extends SessionFactories implements SessionExtras {
-    private static final String NO_SESSION_LISTENER = "mq has no session listeners, which are optional; set the listener on a consumer, or use mq's resource adapter";
+    private static final String NO_SESSION_LISTENER =
+            "mq has no session listeners, which are optional; set the listener on a consumer, or use mq's resource adapter";
 
     private final int mode;
     private final Sender sender;
@@ -44,7 +45,8 @@ public class MqSession extends SessionFactories implements SessionExtras {
         this.mode = mode;
         this.onClose = onClose;
         sender = new Sender(scope, this::transaction);
-        acknowledgements = new Acknowledgements(mode, this::transaction, scope.options().retryTimeout());
+        acknowledgements =
+                new Acknowledgements(mode, this::transaction, scope.options().retryTimeout());
         consumers = new Consumers(scope, acknowledgements);
     }
 

@@ -52,7 +52,8 @@ public abstract class SessionFactories implements QueueSession, TopicSession {
 
     abstract MqProducer producer(Destination destination) throws JMSException;
 
-    abstract MqConsumer consumer(Destination destination, String selector, Subscription subscription) throws JMSException;
+    abstract MqConsumer consumer(Destination destination, String selector, Subscription subscription)
+            throws JMSException;
 
     final void requireOpen() throws JMSException {
         if (isClosed()) {
@@ -168,7 +169,8 @@ public abstract class SessionFactories implements QueueSession, TopicSession {
     }
 
     @Override
-    public MessageConsumer createConsumer(Destination destination, String selector, boolean noLocal) throws JMSException {
+    public MessageConsumer createConsumer(Destination destination, String selector, boolean noLocal)
+            throws JMSException {
         return consumer(destination, selector, Subscription.plain(noLocal));
     }
 
@@ -198,7 +200,8 @@ public abstract class SessionFactories implements QueueSession, TopicSession {
     }
 
     @Override
-    public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean noLocal) throws JMSException {
+    public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean noLocal)
+            throws JMSException {
         require(Domain.TOPICS);
         return consumer(topic, selector, Subscription.durable(name, noLocal));
     }
@@ -209,7 +212,8 @@ public abstract class SessionFactories implements QueueSession, TopicSession {
     }
 
     @Override
-    public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean noLocal) throws JMSException {
+    public MessageConsumer createDurableConsumer(Topic topic, String name, String selector, boolean noLocal)
+            throws JMSException {
         return createDurableSubscriber(topic, name, selector, noLocal);
     }
 

@@ -111,7 +111,8 @@ final class SessionXaResource implements XAResource {
     /** An {@link Xid} need not implement {@code equals}. */
     private static String key(Xid xid) {
         HexFormat hex = HexFormat.of();
-        return xid.getFormatId() + ":" + hex.formatHex(xid.getGlobalTransactionId()) + ":" + hex.formatHex(xid.getBranchQualifier());
+        return xid.getFormatId() + ":" + hex.formatHex(xid.getGlobalTransactionId()) + ":"
+                + hex.formatHex(xid.getBranchQualifier());
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.mq.jms.internal.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.jms.internal.destination.GroupNames;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
