@@ -13,10 +13,9 @@
   <name>mq-bench-artemis</name>
   <description>Collects the jars of the Artemis broker and client that mq is compared with. Only the Artemis processes load them.</description>
 
-  <!-- The versions that Artemis ships, in place of mq's. -->
+  <!-- Artemis needs Netty 4.1. The enforcer would reject that some other libraries have mq's versions. -->
   <properties>
     <netty.version>4.1.137.Final</netty.version>
-    <slf4j.version>2.0.18</slf4j.version>
     <enforcer.skip>true</enforcer.skip>
   </properties>
 
@@ -25,6 +24,11 @@
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-server</artifactId>
       <version>2.57.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
     </dependency>
   </dependencies>
 
