@@ -47,7 +47,7 @@ final class Node {
             ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives);
             server.deployMq(await(application));
             signal.started();
-            deployApplications(server, signal);
+            deployApplications(server, domain, signal);
             if (!signal.isReceived()) {
                 // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
                 System.gc();
@@ -61,11 +61,11 @@ final class Node {
     }
 
     /** Stops the server if a deployment fails, because the broker is already serving clients. */
-    private void deployApplications(ApplicationServer server, StopSignal signal)
+    private void deployApplications(ApplicationServer server, Path domain, StopSignal signal)
             throws StartupFailedException, BootstrapException {
         try {
             if (archives.hasResources()) {
-                new ApplicationResources(server).prepare(archives, Path.of(settings.get("mq.data-dir")));
+                new ApplicationResources(server, domain).prepare(archives, Path.of(settings.get("mq.data-dir")));
             }
             for (WebApplication application : archives.applications()) {
                 if (!signal.isReceived()) {

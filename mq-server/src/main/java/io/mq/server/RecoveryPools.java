@@ -39,7 +39,7 @@ final class RecoveryPools {
                         name,
                         "--restype=javax.sql.XADataSource",
                         "--datasourceclassname=" + pool.getAttribute("datasource-classname")));
-                commands.add(List.of("create-jdbc-resource", "--connectionpoolid=" + name, name));
+                commands.add(List.of("create-jdbc-resource", "--connectionpoolid=" + name, name + "-resource"));
                 // Recovery would skip an unreachable database, and lose the decisions that concern it.
                 commands.add(List.of("ping-connection-pool", name));
             } else if (pool.getTagName().equals("connector-connection-pool")
@@ -49,7 +49,7 @@ final class RecoveryPools {
                         name,
                         "--raname=" + pool.getAttribute("resource-adapter-name"),
                         "--connectiondefinition=" + pool.getAttribute("connection-definition-name")));
-                commands.add(List.of("create-connector-resource", "--poolname=" + name, name));
+                commands.add(List.of("create-connector-resource", "--poolname=" + name, name + "-resource"));
             }
         }
         return commands;

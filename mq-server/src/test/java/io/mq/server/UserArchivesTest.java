@@ -103,7 +103,7 @@ class UserArchivesTest {
                 .map(command -> String.join(" ", command))
                 .containsExactly(
                         "create-connector-connection-pool --raname=mq-ra --connectiondefinition=F --property=url=host\\:1?tls\\=true recovery/a/0-xa",
-                        "create-connector-resource --poolname=recovery/a/0-xa recovery/a/0-xa");
+                        "create-connector-resource --poolname=recovery/a/0-xa recovery/a/0-xa-resource");
     }
 
     @Test

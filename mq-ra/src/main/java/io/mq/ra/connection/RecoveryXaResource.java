@@ -18,9 +18,7 @@ public final class RecoveryXaResource implements XAResource {
         T on(XAResource resource) throws XAException;
     }
 
-    private interface Completion {
-        void on(XAResource resource) throws XAException;
-    }
+    
 
     public RecoveryXaResource(ConnectionSettings settings) {
         this.settings = settings.forRecovery();
@@ -46,7 +44,7 @@ public final class RecoveryXaResource implements XAResource {
         complete(resource -> resource.forget(xid));
     }
 
-    private void complete(Completion completion) throws XAException {
+    private void complete(SessionXaResource.Completion completion) throws XAException {
         AtomicInteger attempts = new AtomicInteger();
         try {
             retry(

@@ -1,12 +1,20 @@
 package io.mq.ra.connection;
 
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /** A session's XA resource as the container sees it. Beans and pools use the same class, so that they can share a branch. */
 public class SessionXaResource implements XAResource {
-    private final XAResource delegate;
+    /** Payara pauses for a minute after {@code XA_RETRY}, which is much longer than a restart or a failover takes. */
+private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+private final XAResource delegate;
+
+interface Completion {
+void on(XAResource resource) throws XAException;
+}
 
     public SessionXaResource(PhysicalSession session) {
         this.delegate = session.xaResource();
@@ -19,7 +27,14 @@ public class SessionXaResource implements XAResource {
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
-        delegate.end(xid, flags);
+        try {
+delegate.end(xid, flags);
+} catch (XAException e) {
+// Payara ends joined sessions after the rollback, and would log this each time. A commit reports it again.
+if (flags == TMSUSPEND || e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) {
+throw e;
+}
+}
     }
 
     @Override
@@ -29,13 +44,28 @@ public class SessionXaResource implements XAResource {
 
     @Override
     public void commit(Xid xid, boolean onePhase) throws XAException {
-        delegate.commit(xid, onePhase);
+        complete(resource -> resource.commit(xid, onePhase));
     }
 
     @Override
     public void rollback(Xid xid) throws XAException {
-        delegate.rollback(xid);
-    }
+        complete(resource -> resource.rollback(xid));
+}
+
+/** Needs no pause, because each attempt waits for the broker. */
+private void complete(Completion completion) throws XAException {
+long start = System.nanoTime();
+while (true) {
+try {
+completion.on(delegate);
+return;
+} catch (XAException e) {
+if (e.errorCode != XAException.XA_RETRY || System.nanoTime() - start > RETRY_NANOS || Thread.currentThread().isInterrupted()) {
+throw e;
+}
+}
+}
+}
 
     @Override
     public void forget(Xid xid) throws XAException {

@@ -1,5 +1,6 @@
 package io.mq.ra.inbound;
 
+import jakarta.jms.InvalidDestinationException;
 import io.mq.jms.MqDestination;
 import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
@@ -24,7 +25,12 @@ record Source(Destination destination, String selector, String subscription, boo
 
     /** Must run on the deploying thread, where the application's JNDI names are visible. */
     static Source of(MqActivationSpec spec, MessageEndpointFactory endpoints) throws ResourceException {
-        Destination destination = destination(spec, endpoints.getEndpointClass());
+        MqDestination destination = destination(spec, endpoints.getEndpointClass());
+try {
+String unusedAfterValidation = destination.brokerName();
+} catch (InvalidDestinationException e) {
+throw new InvalidPropertyException(e.getMessage(), e);
+}
         if (spec.getDestinationType() != null && spec.isTopic() != (destination instanceof Topic)) {
             throw new InvalidPropertyException("destinationType is %s, but the destination is %s; correct or remove it"
                     .formatted(spec.getDestinationType(), destination));
@@ -35,7 +41,7 @@ record Source(Destination destination, String selector, String subscription, boo
         return new Source(destination, spec.getMessageSelector(), subscription, spec.isDurable());
     }
 
-    private static Destination destination(MqActivationSpec spec, Class<?> bean) throws ResourceException {
+    private static MqDestination destination(MqActivationSpec spec, Class<?> bean) throws ResourceException {
         if (spec.getDestinationLookup() != null) {
             return Jndi.lookUp("destinationLookup", spec.getDestinationLookup(), MqDestination.class);
         }
