@@ -136,7 +136,7 @@ public final class MqXaResource implements XAResource {
 
     /**
      * Returns the user's prepared and heuristically completed branches, all in the call that has {@code TMSTARTRSCAN}.
-     * Waits for an unavailable broker until the thread is interrupted or the client is closed.
+     * Throws {@code XAER_RMFAIL} if the broker does not answer within the client's deadline.
      */
     @Override
     public Xid[] recover(int flags) throws XAException {

@@ -16,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.client.internal.transaction.BranchId;
 import java.time.Duration;
-import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -139,19 +138,16 @@ class MqXaResourceTest extends WithRealBroker {
                 MqClient other =
                         relay.builder().deadline(Duration.ofMillis(250)).build()) {
             MqXaResource cutOff = other.xaResource();
-            cutOff.recover(TMSTARTRSCAN);
+            eventually(() -> assertThatCode(() -> cutOff.recover(TMSTARTRSCAN)).doesNotThrowAnyException());
             relay.dropResponses();
-            FutureTask<Xid[]> recovery = new FutureTask<>(() -> cutOff.recover(TMSTARTRSCAN));
-            new Thread(recovery).start();
             assertCode(XAException.XA_RETRY, () -> cutOff.commit(ONE, false));
             assertCode(XAException.XAER_RMFAIL, () -> prepare(cutOff, TWO));
-            assertThat(recovery).isNotDone();
+            assertCode(XAException.XAER_RMFAIL, () -> cutOff.recover(TMSTARTRSCAN));
             relay.cut();
             relay.resume();
 
-            recovery.get();
-
-            eventually(() -> assertThatCode(() -> cutOff.commit(ONE, false)).doesNotThrowAnyException());
+            // The first attempt has committed, and the transaction manager may repeat it through another client.
+            xa.commit(ONE, false);
             eventually(() -> assertThat(xa.recover(TMSTARTRSCAN)).isEmpty());
             assertThat(stored(TOPIC)).isOne();
         }

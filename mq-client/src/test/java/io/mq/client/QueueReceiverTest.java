@@ -2,11 +2,15 @@ package io.mq.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +66,41 @@ class QueueReceiverTest extends WithRealBroker {
 
         assertThat(remaining(receiver))
                 .containsExactly(key + "a#3", key + "b#3", key + "c#1", key + "d#1", key + "e#1");
+    }
+
+    @Test
+    void redeliveryThatNeedsSeveralRequestsCountsAnAttemptForEachMessageOfAKey() {
+        String[] payloads = new String[200];
+        Arrays.fill(payloads, "k:a");
+        publish(payloads);
+        QueueReceiver receiver = client.receiver(receiving().build());
+        List<LeasedMessage> polled =
+                Stream.generate(() -> next(receiver)).limit(payloads.length).toList();
+
+        receiver.settle(polled, SettleException.nack(Duration.ZERO, "x".repeat(500)))
+                .join();
+
+        assertThat(remaining(receiver)).hasSameSizeAs(payloads).containsOnly("k:a#2");
+    }
+
+    @Test
+    @Tag("slow")
+    void closedReceiverEndsAlthoughTheServerStaysAway() throws IOException {
+        publish("a");
+        try (Relay relay = new Relay(broker.port());
+                MqClient other =
+                        relay.builder().deadline(Duration.ofMillis(500)).build()) {
+            QueueReceiver receiver = await().atMost(HOUR)
+                    .ignoreExceptions()
+                    .until(() -> other.receiver(receiving().build()), Objects::nonNull);
+            LeasedMessage message = next(receiver);
+            relay.cut();
+            receiver.close();
+            var ack = receiver.ackAsync(List.of(message));
+
+            eventually(() -> assertThat(receiver.ended()).isDone());
+            eventually(() -> assertThat(ack).isCompletedExceptionally());
+        }
     }
 
     @Test

@@ -110,6 +110,22 @@ class TransactionTest extends WithRealBroker {
     }
 
     @Test
+    void responseThatTheTransportRefusesIsNotTakenForARollback() {
+        try (MqClient limited = MqClient.forAddress("127.0.0.1", broker.port())
+                .frameBytesMax(1024)
+                .build()) {
+            Transaction transaction = limited.transaction();
+            for (int i = 0; i < 200; i++) {
+                transaction.schedule(OUT, RECEIPT, HOUR.plusSeconds(i));
+            }
+
+            transaction.commit();
+
+            assertThat(admin.describeTopic(OUT).join().scheduled()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void unknownOutcomeCanBeResolvedWhenTheServerIsBack() throws IOException {
         try (Relay relay = new Relay(broker.port());
                 MqClient other =

@@ -14,6 +14,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,13 +36,19 @@ public final class ResourceManager {
 
     private static final Logger LOG = System.getLogger(MqXaResource.class.getName());
 
+    /** Far more decisions than can be in progress when an outage begins. */
+    private static final int UNCONFIRMED_MAX = 10_000;
+
+    /**
+     * The decisions that were sent without a response, oldest first. If a repeat finds no transaction, the decision has
+     * worked. All clients share the set, because a transaction manager may repeat a decision on a new connection.
+     */
+    private static final Set<Sent> UNCONFIRMED = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final Transactions transactions;
     private final TransactionCalls calls;
     private final Executor cleanup;
     private final Map<BranchId, XaBranch> branches = new ConcurrentHashMap<>();
-
-    /** The decisions that were sent without a response. If a repeat finds no transaction, the decision has worked. */
-    private final Set<Sent> unconfirmed = ConcurrentHashMap.newKeySet();
 
     private record Sent(BranchId id, Decision decision) {}
 
@@ -172,13 +180,13 @@ public final class ResourceManager {
                 throw XaErrors.of(
                         TransactionCalls.isWorthRepeating(e) ? XAException.XA_RETRY : XAException.XAER_RMFAIL, e);
             }
-            if (!unconfirmed.contains(sent)) {
+            if (!UNCONFIRMED.contains(sent)) {
                 branches.remove(id);
                 throw XaErrors.of(XAException.XAER_NOTA, e);
             }
             outcome = wanted;
         }
-        unconfirmed.remove(sent);
+        UNCONFIRMED.remove(sent);
         branches.remove(id);
         boolean isCommitted = outcome == TransactionState.TRANSACTION_COMMITTED
                 || outcome == TransactionState.TRANSACTION_HEURISTIC_COMMIT;
@@ -199,9 +207,17 @@ public final class ResourceManager {
                     .getState();
         } catch (MqException e) {
             if (e.isOutcomeUnknown()) {
-                unconfirmed.add(sent);
+                rememberUnconfirmed(sent);
             }
             throw e;
+        }
+    }
+
+    private static void rememberUnconfirmed(Sent sent) {
+        synchronized (UNCONFIRMED) {
+            if (UNCONFIRMED.add(sent) && UNCONFIRMED.size() > UNCONFIRMED_MAX) {
+                UNCONFIRMED.remove(UNCONFIRMED.iterator().next());
+            }
         }
     }
 
@@ -224,7 +240,7 @@ public final class ResourceManager {
         List<Xid> found = new ArrayList<>();
         String token = "";
         do {
-            ListTransactionsResponse page = awaitPage(
+            ListTransactionsResponse page = fetchPage(
                     ListTransactionsRequest.newBuilder().setPageToken(token).build());
             page.getTransactionsList()
                     .forEach(listed -> BranchId.parse(listed.getXid()).ifPresent(found::add));
@@ -233,20 +249,12 @@ public final class ResourceManager {
         return found.toArray(Xid[]::new);
     }
 
-    /** Waits indefinitely, because a transaction manager whose scan fails may discard its commit decisions. */
-    private ListTransactionsResponse awaitPage(ListTransactionsRequest request) throws XAException {
-        while (true) {
-            try {
-                return calls.retrying(() -> calls.call(MessageQueueServiceGrpc.getListTransactionsMethod(), request));
-            } catch (MqException e) {
-                if (!TransactionCalls.isWorthRepeating(e)
-                        || Thread.currentThread().isInterrupted()) {
-                    throw XaErrors.of(XAException.XAER_RMFAIL, e);
-                }
-                // After a failed connection attempt, gRPC appends a stack trace to the message.
-                String why = e.getMessage().lines().findFirst().orElseThrow();
-                LOG.log(Level.WARNING, "XA recovery is waiting for the broker: {0}", why);
-            }
+    /** Fails during an outage, because a transaction manager may scan all its resources on one thread. */
+    private ListTransactionsResponse fetchPage(ListTransactionsRequest request) throws XAException {
+        try {
+            return calls.retrying(() -> calls.call(MessageQueueServiceGrpc.getListTransactionsMethod(), request));
+        } catch (MqException e) {
+            throw XaErrors.of(XAException.XAER_RMFAIL, e);
         }
     }
 }

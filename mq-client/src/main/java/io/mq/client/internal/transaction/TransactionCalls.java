@@ -1,5 +1,6 @@
 package io.mq.client.internal.transaction;
 
+import io.grpc.Status.Code;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
@@ -67,9 +68,16 @@ final class TransactionCalls {
                 if (hasTakenEffect) {
                     return;
                 }
-                throw e.isOutcomeUnknown() ? Errors.rolledBack("after this failure: " + e.getMessage()) : e;
+                throw e.isOutcomeUnknown() ? rolledBackAfter(e) : e;
             }
         }
+    }
+
+    /** Drops the doubt that {@link #call} has added, now that the server has confirmed the rollback. */
+    private static MqException rolledBackAfter(MqException failure) {
+        return failure.getCause() instanceof MqException original && !original.isOutcomeUnknown()
+                ? original
+                : Errors.rolledBack("after this failure: " + failure.getMessage());
     }
 
     private TransactionId next(TransactionId last) {
@@ -108,16 +116,25 @@ final class TransactionCalls {
     }
 
     <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
-        // The call has its own deadline. This timeout matters only if the event loop stops.
-        return Waiting.uninterruptibly(
-                Unary.callOnLoop(connection, method, request),
-                connection.deadline().multipliedBy(2),
-                method.getBareMethodName());
+        try {
+            // The call has its own deadline. This timeout matters only if the event loop stops.
+            return Waiting.uninterruptibly(
+                    Unary.callOnLoop(connection, method, request),
+                    connection.deadline().multipliedBy(2),
+                    method.getBareMethodName());
+        } catch (MqException e) {
+            // gRPC itself uses this code for a response that is too large, and for HTTP/2's ENHANCE_YOUR_CALM.
+            boolean mayHaveRun =
+                    e.code() == Code.RESOURCE_EXHAUSTED && e.reason().isEmpty();
+            throw mayHaveRun ? e.withUnknownOutcome() : e;
+        }
     }
 
     /** A full disk refuses a new transaction at once, but the calls that complete one must outlast it. */
     static boolean isWorthRepeating(MqException failure) {
-        return isTransient(failure) || failure.reason().equals(Reasons.DISK_FULL);
+        return isTransient(failure)
+                || failure.isOutcomeUnknown()
+                || failure.reason().equals(Reasons.DISK_FULL);
     }
 
     /** Returns whether the failure is likely to pass without an operator's help. */

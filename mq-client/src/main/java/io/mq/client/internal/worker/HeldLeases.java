@@ -88,7 +88,7 @@ final class HeldLeases implements Settler.Owner {
 
     /** Returns whether any settlement other than an ack is waiting for its response. */
     boolean isReturning() {
-        return held.stream().anyMatch(lease -> lease.settlement != null && lease.settlement.getAction() != Action.ACK);
+        return held.stream().anyMatch(Lease::isReturning);
     }
 
     void renewDue() {

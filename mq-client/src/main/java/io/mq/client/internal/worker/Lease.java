@@ -90,6 +90,11 @@ public final class Lease {
         return request.setToken(token).build();
     }
 
+    /** Returns whether the lease has a settlement other than an ack. */
+    boolean isReturning() {
+        return settlement != null && settlement.getAction() != Action.ACK;
+    }
+
     boolean isTransacted() {
         return enlistment == Enlistment.TRANSACTED;
     }

@@ -34,6 +34,9 @@ final class PrefetchBuffer {
     /** Whether the application wants messages. Without prefetch, each poll asks for only one. */
     private boolean hasDemand;
 
+    /** Whether a new poll has found the buffer empty since the last drain request. Its demand outlasts that drain. */
+    private boolean hasNewDemand;
+
     private boolean isLoopWoken;
 
     /** The number of {@link #suspend} calls that the event loop has not handled yet. */
@@ -66,6 +69,7 @@ final class PrefetchBuffer {
             if (isStopped || drainsCompleted >= drain) {
                 return null;
             }
+            hasNewDemand |= drain == NO_DRAIN;
             setDemand(true);
             if (!tryWait(untilNanos - System.nanoTime())) {
                 return null;
@@ -140,6 +144,7 @@ final class PrefetchBuffer {
 
     /** Asks for a drain that starts after this call, and returns its number. */
     synchronized long requestDrain() {
+        hasNewDemand = false;
         hasDemand = true;
         wakeLoop.run();
         return ++drainsRequested;
@@ -156,7 +161,7 @@ final class PrefetchBuffer {
         creditBytes = 0;
         if (drain > drainsCompleted && suspensions == 0) {
             drainsCompleted = drain;
-            hasDemand &= messagesMax > 0 || drainsRequested > drain;
+            hasDemand &= messagesMax > 0 || drainsRequested > drain || hasNewDemand;
             notifyAll();
         }
     }

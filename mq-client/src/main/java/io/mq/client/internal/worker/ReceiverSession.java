@@ -41,7 +41,7 @@ public final class ReceiverSession extends WorkerSession {
     private final boolean hasSelector;
 
     /** The futures of the {@link #close} calls that are waiting for the server. */
-    private final List<CompletableFuture<Void>> closers = new ArrayList<>();
+    private final List<CompletableFuture<Void>> pendingCloses = new ArrayList<>();
 
     private volatile Runnable onAvailable = () -> {};
     private boolean isRewinding;
@@ -52,6 +52,9 @@ public final class ReceiverSession extends WorkerSession {
 
     /** The call that was half-closed. Its end shows that the server has removed the member. */
     private ConsumeCall lastCall;
+
+    /** Limits how long a closed receiver tries to send its last settlements. Null until that is all it has left to do. */
+    private ClientLoop.Timer closeTimeout;
 
     public ReceiverSession(ReceiverConfig config, Connection connection) {
         super(init(config), connection);
@@ -193,12 +196,12 @@ public final class ReceiverSession extends WorkerSession {
             return CompletableFuture.completedFuture(null);
         }
         stopPolls(null);
-        CompletableFuture<Void> quiet = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
         rewind(() -> {
             closing = true;
-            closers.add(quiet);
+            pendingCloses.add(closed);
         });
-        return quiet;
+        return closed;
     }
 
     /** Like {@link #close}, but also nacks the messages that were polled. */
@@ -242,16 +245,17 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
-        boolean isNews = false;
+        boolean hasBecomeReady = false;
         if (isRewinding) {
             leases.dropAllUnstarted();
         } else {
             for (int i = 0; i < arrived.size(); i++) {
-                isNews |= buffer.add(arrived.get(i), response.getMessages(i).getSerializedSize());
+                hasBecomeReady |=
+                        buffer.add(arrived.get(i), response.getMessages(i).getSerializedSize());
             }
         }
         buffer.useCredit(arrived.size(), response.getCreditBytes());
-        if (isNews) {
+        if (hasBecomeReady) {
             onAvailable.run();
         }
     }
@@ -332,15 +336,23 @@ public final class ReceiverSession extends WorkerSession {
             lastCall = stream.isOpen() ? stream.currentCall() : null;
             shutDown(Errors.closed("the receiver"));
         }
+        if (closeTimeout == null && !stream.isClosed() && leases.unsettled().isEmpty()) {
+            // Otherwise the receiver would reconnect forever to a server that is gone. Its leases expire by themselves.
+            Duration limit = connection.deadline().multipliedBy(3);
+            closeTimeout = connection.loop().after(limit, () -> abort(Errors.noServer(limit, null)));
+        }
         boolean isWaiting = stream.isOpen() ? isDraining || leases.isSettling() : stream.isClosed() && !ended.isDone();
         if (!isWaiting) {
-            closers.forEach(closer -> closer.complete(null));
-            closers.clear();
+            pendingCloses.forEach(close -> close.complete(null));
+            pendingCloses.clear();
         }
     }
 
     @Override
     void onShutDown(MqException why) {
+        if (closeTimeout != null) {
+            closeTimeout.cancel();
+        }
         if (lastCall != null) {
             ClientLoop.Timer timer = connection
                     .loop()

@@ -130,16 +130,12 @@ final class Settler {
         List<Lease> leases = new ArrayList<>();
         List<Settlement> settlements = new ArrayList<>();
         int bytes = 0;
-        int failures = 0;
         while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
-            Lease lease = queue.waiting.pollFirst();
+            Lease lease = pollNext(queue.waiting);
             Settlement settlement = lease.toSettlement();
-            // Acks and renewals go first, oldest first. The others follow newest first, because each of them revokes
-            // the later leases of its key, whose own nacks would then not count as attempts.
-            int index = leases.size() - failures;
+            int index = indexFor(lease, leases);
             leases.add(index, lease);
             settlements.add(index, settlement);
-            failures += settlement.getAction() == Action.ACK || settlement.getAction() == Action.RENEW ? 0 : 1;
             bytes += settlement.getSerializedSize();
         }
         queue.busy = true;
@@ -148,6 +144,27 @@ final class Settler {
                 leases,
                 Settlements.newBuilder().addAllSettlements(settlements).build(),
                 System.nanoTime());
+    }
+
+    /** Failures of keyed messages that need several frames also go newest first. */
+    private static Lease pollNext(NavigableSet<Lease> waiting) {
+        Lease oldest = waiting.first();
+        boolean revokesOthers = oldest.isReturning() && oldest.message.key().isPresent();
+        return revokesOthers && waiting.last().isReturning() ? waiting.pollLast() : waiting.pollFirst();
+    }
+
+    /**
+     * Acks and renewals go first, oldest first. Failures follow newest first, because each revokes the later leases of
+     * its key, whose own nacks would then not count as attempts.
+     */
+    private static int indexFor(Lease lease, List<Lease> frame) {
+        int index = frame.size();
+        while (index > 0
+                && frame.get(index - 1).isReturning()
+                && (!lease.isReturning() || frame.get(index - 1).number < lease.number)) {
+            index--;
+        }
+        return index;
     }
 
     void onResponse(SettleResponse response) {
