@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -40,7 +41,7 @@ final class GrpcAccessMatrix {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens");
+            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens", "KeepConnection", "CloseConnection", "ReleaseClaim", "AbortTransaction", "ListTransactions");
 
     /**
      * The values of string fields in requests, by field name. Each request is built from its protobuf descriptor and
@@ -60,7 +61,20 @@ final class GrpcAccessMatrix {
 
     private static final Set<String> NESTED = Set.of("init", "rule", "quota");
 
+    private static final String PUBLISH = "publishes { topic: 'orders' messages { payload: 'a' } }";
+
+    /** Complete requests in protobuf's text format, by method. A connection id belongs to its first user. */
+    private static final Map<String, String> FIELDS = Map.of(
+"KeepConnection", "connection_id: NEW_ID",
+"AcquireClaim", "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
+"Transact", PUBLISH,
+"AbortTransaction", "id { transactor_id: 1 sequence: 1 }",
+"PrepareTransaction", "xid: 'x' " + PUBLISH,
+"DecideTransaction", "xid: 'x' decision: ROLLBACK force: true",
+"ForgetTransaction", "xid: 'x'");
+
     private final Channel channel;
+    private long lastId;
 
     GrpcAccessMatrix(Channel channel) {
         this.channel = channel;
@@ -109,10 +123,14 @@ final class GrpcAccessMatrix {
     }
 
     @SuppressWarnings("unchecked")
-    private static <Q> Q request(MethodDescriptor<Q, ?> method) {
+    private <Q> Q request(MethodDescriptor<Q, ?> method) throws TextFormat.ParseException {
         Message prototype = (Message) ((PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype();
         Message request = filled(prototype.newBuilderForType());
-        if (request instanceof ExplainAccessRequest explain) {
+        String fields = FIELDS.get(method.getBareMethodName());
+if (fields != null) {
+return (Q) TextFormat.parse(fields.replace("NEW_ID", Long.toString(++lastId)), prototype.getClass());
+}
+if (request instanceof ExplainAccessRequest explain) {
             return (Q) explain.toBuilder().setUser("admin").build();
         }
         if (request instanceof SeekRequest seek) {
