@@ -75,6 +75,9 @@ public final class Backlog {
 
     private long resumeScanOffset;
 
+    /** The number of seeks since this object was created. Not replicated. */
+    private int seeks;
+
     /**
      * A summary of the backlog, used to plan the next lease command.
      *
@@ -229,7 +232,7 @@ public final class Backlog {
                 .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
         advanceTo(offset, DeliveryState.SKIPPED);
         history.forgetFrom(offset);
-        order.sought();
+        seeks++;
         circuitBreaker.reset();
         next = offset;
     }
@@ -389,6 +392,10 @@ public final class Backlog {
                 circuitBreaker.allowance(retries, now),
                 first == null ? Integer.MAX_VALUE : first.heldMax(retries),
                 slots.mayBeDue(now) || job.allowance(now) > 0);
+    }
+
+    synchronized int seeks() {
+        return seeks;
     }
 
     public synchronized Lookahead lookahead(Admission admission) {

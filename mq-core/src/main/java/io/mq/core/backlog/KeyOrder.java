@@ -16,10 +16,11 @@ final class KeyOrder {
     private final ShrinkingMap<Long, KeyChain> byKey = new ShrinkingMap<>();
     private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
 
-    /** Node-local change counters for {@link Lookahead#revision}. */
-    private long revivals;
+    /** The parked and dead messages that have returned. Node-local, and null until a selector needs them. */
+    private RecentOffsets revived;
 
-    private long retries;
+    /** Like {@link #revived}, but also has the messages that returned after a failed attempt. */
+    private RecentOffsets revivedOrRetried;
 
     /** A linked list of the slots that share a key, in offset order. */
     private static final class KeyChain {
@@ -72,10 +73,13 @@ final class KeyOrder {
     void queueUp(Slot slot) {
         if (slot.status.isParkedOrDead()) {
             // The message may have been edited.
-            slot.traits = 0;
-            revivals++;
-        } else if (slot.attempts > 0) {
-            retries++;
+            slot.headerDigest = 0;
+            if (revived != null) {
+                revived.add(slot.offset);
+            }
+        }
+        if (revivedOrRetried != null && (slot.status.isParkedOrDead() || slot.attempts > 0)) {
+            revivedOrRetried.add(slot.offset);
         }
         move(slot, slot.key == Slot.NO_KEY ? Status.READY : Status.BLOCKED, 0);
     }
@@ -216,17 +220,14 @@ final class KeyOrder {
         return Optional.ofNullable(byKey.get(key)).map(chain -> chain.first);
     }
 
-    /** Records a seek, after which messages that had left the queue may return. */
-    void sought() {
-        revivals++;
+    RecentOffsets revived() {
+        revived = Objects.requireNonNullElseGet(revived, RecentOffsets::new);
+        return revived;
     }
 
-    long revivals() {
-        return revivals;
-    }
-
-    long retries() {
-        return retries;
+    RecentOffsets revivedOrRetried() {
+        revivedOrRetried = Objects.requireNonNullElseGet(revivedOrRetried, RecentOffsets::new);
+        return revivedOrRetried;
     }
 
     int heldBy(long memberId) {
@@ -234,6 +235,6 @@ final class KeyOrder {
     }
 
     long heapBytes() {
-        return (long) byKey.size() * KEY_HEAP_BYTES + (long) heldByMember.size() * MEMBER_HEAP_BYTES;
+        return (long) byKey.size() * KEY_HEAP_BYTES + (long) heldByMember.size() * MEMBER_HEAP_BYTES + (revived == null ? 0 : revived.heapBytes()) + (revivedOrRetried == null ? 0 : revivedOrRetried.heapBytes());
     }
 }

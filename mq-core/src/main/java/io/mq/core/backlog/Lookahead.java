@@ -1,5 +1,6 @@
 package io.mq.core.backlog;
 
+import java.util.Optional;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.message.Place;
@@ -22,10 +23,10 @@ public final class Lookahead {
     private final long next;
     private final long end;
     private final long revivals;
-    private final long retries;
+    private final int seeks;
 
-    /** @param traits the value last given to {@link #remember}, or 0 */
-    public record Entry(long offset, Place content, long appendedAt, int attempt, int traits) {}
+    /** @param headerDigest the value last given to {@link #remember}, or 0 */
+    public record Entry(long offset, Place content, long appendedAt, int attempt, int headerDigest) {}
 
     /** The caller must hold the backlog's lock. */
     Lookahead(Backlog backlog, Slots slots, KeyOrder order, Admission admission) {
@@ -34,8 +35,8 @@ public final class Lookahead {
         this.order = order;
         this.next = backlog.next();
         this.end = admission.from() > next ? next : Math.max(next, admission.to());
-        this.revivals = order.revivals();
-        this.retries = order.retries();
+        this.revivals = order.revived().end();
+        this.seeks = backlog.seeks();
         for (Arrival each : admission.arrivals()) {
             if (each.offset() >= next && each.offset() < end) {
                 arrivals.put(each.offset(), new Slot(each.offset(), each.key(), each.appendedAt(), each.bytes()));
@@ -48,38 +49,49 @@ public final class Lookahead {
         return end;
     }
 
-    /**
-     * Returns a number that changes when earlier results of {@link #entries} may be incomplete or outdated: after a
-     * seek, or when a parked or dead message returns.
-     *
-     * @param withAttempts whether a failed attempt also changes the number
-     */
-    public long revision(boolean withAttempts) {
-        return revivals + (withAttempts ? retries : 0);
+    /** Returns a number that changes with each seek, which invalidates all earlier results of {@link #entries}. */
+    public int seeks() {
+        return seeks;
     }
 
-    /** Returns up to {@code max} messages that are neither parked nor dead and whose traits pass the test. */
-    public List<Entry> entries(long fromOffset, IntPredicate byTraits, int max) {
+    /**
+     * Returns the messages whose earlier entries are missing or outdated, because they were parked or dead.
+     *
+     * @param withRetries whether to include the messages that return after a failed attempt
+     */
+    public RecentOffsets returned(boolean withRetries) {
+        return backlog.withLock(withRetries ? order::revivedOrRetried : order::revived);
+    }
+
+    /** Returns a message of the backlog, unless it is parked or dead. */
+    public Optional<Entry> find(long offset) {
+        return backlog.withLock(() -> Optional.ofNullable(slots.find(offset))
+                .filter(slot -> !slot.status.isParkedOrDead())
+                .map(this::entryOf));
+    }
+
+    /** Returns up to {@code max} messages that are neither parked nor dead and whose header digest passes the test. */
+    public List<Entry> entries(long fromOffset, IntPredicate byDigest, int max) {
         return backlog.withLock(() -> Stream.concat(
                         slots.from(fromOffset).filter(slot -> slot.offset < next),
                         arrivals.tailMap(fromOffset).values().stream())
-                .filter(slot -> !slot.status.isParkedOrDead() && byTraits.test(slot.traits))
+                .filter(slot -> !slot.status.isParkedOrDead() && byDigest.test(slot.headerDigest))
                 .limit(max)
-                .map(slot -> new Entry(
-                        slot.offset,
-                        slot.content(backlog.id().partition()),
-                        slot.appendedAt,
-                        slot.attempts + 1,
-                        slot.traits))
+                .map(this::entryOf)
                 .toList());
     }
 
+    private Entry entryOf(Slot slot) {
+        return new Entry(slot.offset, slot.content(backlog.id().partition()), slot.appendedAt, slot.attempts + 1, slot.headerDigest);
+    }
+
     /** Caches a digest of the message's headers on this node, so that later consumers need not read the record. */
-    public void remember(long offset, int traits) {
+    public void remember(long offset, int headerDigest) {
         synchronized (backlog) {
             Slot slot = offset < next ? slots.find(offset) : arrivals.get(offset);
-            if (slot != null && order.revivals() == revivals) {
-                slot.traits = traits;
+            // After a revival or a seek, the caller may have read another version of an edited message.
+            if (slot != null && order.revived().end() == revivals && backlog.seeks() == seeks) {
+                slot.headerDigest = headerDigest;
             }
         }
     }

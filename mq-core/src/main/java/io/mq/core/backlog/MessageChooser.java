@@ -117,7 +117,7 @@ public final class MessageChooser {
                     return position;
                 }
             } else if (offset < next && slot == null) {
-                matches.remove(position);
+                matches.removeAt(position);
             } else if (offset < next) {
                 Slot ready = slots.next(Status.READY, offset);
                 step = (ready == null ? next : ready.offset) - offset;

@@ -1,5 +1,6 @@
 package io.mq.core.backlog;
 
+import java.util.OptionalLong;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,7 +38,19 @@ public final class RankedOffsets {
         return (long) pages.size() * PAGE_HEAP_BYTES;
     }
 
-    void remove(long position) {
+    /** Returns the lowest offset of the lowest rank. */
+    public OptionalLong first() {
+        return pages.isEmpty() ? OptionalLong.empty() : OptionalLong.of(offsetOf(ceiling(0)));
+    }
+
+    public void remove(long offset) {
+        long position = find(offset);
+        if (position != NONE) {
+            removeAt(position);
+        }
+    }
+
+    void removeAt(long position) {
         BitSet page = pages.get(pageOf(position));
         page.clear(bitOf(position));
         if (page.isEmpty()) {

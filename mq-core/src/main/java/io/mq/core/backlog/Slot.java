@@ -55,7 +55,7 @@ final class Slot {
     Slot nextOfKey;
 
     /** A node-local digest of the headers that consumers select by, or 0 if unknown. Neither stored nor replicated. */
-    int traits;
+    int headerDigest;
 
     Slot(long offset, long key, long appendedAt, int bytes) {
         this.offset = offset;

@@ -15,6 +15,10 @@ public final class Expiry {
     public static final String HEADER = Record.TTL_HEADER;
 
     private static final Pattern MILLIS = Pattern.compile("[1-9][0-9]{0,14}");
+
+    /** A time after September 2001. A smaller number is probably a duration or in seconds, and must drop no message. */
+    private static final Pattern EPOCH_MILLIS = Pattern.compile("[1-9][0-9]{12,14}");
+
     private static final Duration TTL_MAX = Duration.ofDays(36_500);
 
     private Expiry() {}
@@ -33,7 +37,7 @@ public final class Expiry {
         long expiry = of(topic, appendTimeMillis);
         String absolute = record.lastHeaderValue(Record.EXPIRES_HEADER);
         if (absolute != null
-                && MILLIS.matcher(absolute).matches()
+                && EPOCH_MILLIS.matcher(absolute).matches()
                 && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
             expiry = Math.min(expiry, Long.parseLong(absolute));
         }

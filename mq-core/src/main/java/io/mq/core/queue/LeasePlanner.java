@@ -138,6 +138,7 @@ final class LeasePlanner {
             }
             wantsMore = false;
             scan.lookahead.choose(chooser -> credits.forEach(credit -> serve(chooser, credit)));
+            dropDemandsThatNeedDownload();
             context.intake().setSearching(queue, wantsMore && unread > 0);
             hasSubmitted = !demands.isEmpty() || admission.to() > admission.from() || summary.isDue();
             return hasSubmitted
@@ -145,10 +146,27 @@ final class LeasePlanner {
                     : CompletableFuture.completedFuture(List.of());
         }
 
+        /** A message can match without being read. Its lease would be released at once, and then be proposed again. */
+        private void dropDemandsThatNeedDownload() {
+            for (int i = demands.size() - 1; i >= 0; i--) {
+                try {
+                    scan.lookahead
+                            .find(demands.get(i).choices().get(0).offset())
+                            .ifPresent(first -> context.records().requireDownloaded(first.content()));
+                } catch (SegmentNotCachedException e) {
+                    miss = e;
+                    demands.remove(i);
+                    chosen.remove(i);
+                }
+            }
+        }
+
         private void serve(MessageChooser chooser, MemberCredit credit) {
             Member member = credit.member();
             Selection selection = member.request.selection();
             SelectionIndex index = indexes.get(selection);
+            // Further messages may have returned before the chooser took the lock.
+            index.invalidateReturned();
             boolean isBehind = index.isBehind(scan);
             if (messagesLeft == 0 || (isBehind && selection.isByPriority())) {
                 return;
@@ -160,20 +178,23 @@ final class LeasePlanner {
                     demand, retries, index.matches, key -> index.mayStartKey(member, key), selection.hasKeyAffinity());
             boolean isIsolated = result.stop() == Stop.SUSPECT || result.stop() == Stop.LAST_ATTEMPT;
             wantsMore |= result.stop() == Stop.NO_MATCH && !isBehind;
+            int partition = queue.partition().partition();
+            boolean awaitsTimeouts = summary.isDue() && !member.timeoutsProcessed.get(partition);
+            member.timeoutsProcessed.set(partition);
             if (!result.choices().isEmpty()) {
                 chosen.add(credit);
                 demands.add(demand.of(result.choices()));
                 messagesLeft -= result.choices().size();
                 index.assignKeys(member, result.keys());
-            } else if (isIsolated && member.hasSurvived(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
+            } else if (isIsolated && member.isExemptFromIsolation(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
                 serve(chooser, credit.holdingNothing());
-            } else if (isIsolated || (!isBehind && hasSeenAll())) {
-                member.exhaustedPartitions.set(queue.partition().partition());
+            } else if (isIsolated || (!isBehind && !awaitsTimeouts && hasSeenAll())) {
+                member.exhaustedPartitions.set(partition);
             }
         }
 
         private boolean hasSeenAll() {
-            return !summary.isDue() && (capacity == 0 || scan.lookahead.end() >= summary.next() + unread);
+            return capacity == 0 || scan.lookahead.end() >= summary.next() + unread;
         }
     }
 }

@@ -29,6 +29,12 @@ abstract class Member {
     /** The partitions in which the {@link LeasePlanner} has found nothing for this member's current request. */
     final BitSet exhaustedPartitions = new BitSet();
 
+    /**
+     * The partitions whose due leases, delays and TTLs have been processed during the current request. The request does
+     * not wait for later ones, because in a busy queue something is always due.
+     */
+    final BitSet timeoutsProcessed = new BitSet();
+
     private long reservedBytes;
 
     Member(QueueContext context, WorkRequest request) {
@@ -77,7 +83,7 @@ abstract class Member {
      * Called while the isolation of a suspected poison message keeps messages from this member. Returns true if the
      * messages that it holds evidently do not crash it, so that they need not count.
      */
-    boolean hasSurvived(int held, boolean isLastAttempt) {
+    boolean isExemptFromIsolation(int held, boolean isLastAttempt) {
         return false;
     }
 

@@ -119,6 +119,7 @@ public final class Membership extends Member {
     public void drain(Runnable onDone) {
         dispatcher.whenCaughtUp(() -> {
             exhaustedPartitions.clear();
+            timeoutsProcessed.clear();
             drain = new Drain(onDone, nanoTime());
         });
     }
@@ -187,20 +188,20 @@ public final class Membership extends Member {
         boolean isExempt = capacity > 0
                 && isolated <= 0
                 && request.selection().hasKeyAffinity()
-                && hasSurvived(held, suspects.stream().anyMatch(Suspect::isLastAttempt));
+                && isExemptFromIsolation(held, suspects.stream().anyMatch(Suspect::isLastAttempt));
         hasCredit = isExempt || isolated > 0;
         return new MemberCredit(this, isExempt ? capacity : isolated, BYTES_MAX, held, true);
     }
 
     @Override
-    boolean hasSurvived(int held, boolean isLastAttempt) {
+    boolean isExemptFromIsolation(int held, boolean isLastAttempt) {
         if (stall == null || stall.held != held) {
             stall = new Stall(held, nanoTime());
         }
         long stalledNanos = nanoTime() - stall.sinceNanos;
         boolean hasWaited = stalledNanos > ISOLATION_WAIT.toNanos();
         // A consumer normally drains when it has nothing left to process. A wrong guess on the last attempt could
-        // dead-letter a harmless message, so that case needs both signs.
+        // dead-letter a harmless message, so that case needs both the wait and the drain.
         boolean hasAsked = drain != null && !drain.hasLeased;
         boolean isIdle = isLastAttempt ? hasWaited && hasAsked : hasWaited || hasAsked;
         return (isIdle && request.selection().hasKeyAffinity()) || stalledNanos > lease().toNanos();

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.backlog.RecentOffsets;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead.Entry;
@@ -19,7 +20,7 @@ import java.util.function.IntPredicate;
  * The messages of one partition that match a {@link Selection}, shared by the members with that selection. A cursor
  * ensures that each message is tested once, so a selector that matches nothing uses no CPU while it waits.
  *
- * <p>A message's <em>traits</em> are cached in the backlog and outlive the index. Their low four bits hold the priority
+ * <p>A message's <em>header digest</em> is cached in the backlog and outlives the index. Its low four bits hold the priority
  * plus one, and the others a hash of the correlation id. A new consumer that waits for one reply thus skips other
  * replies without reading them.
  *
@@ -43,17 +44,23 @@ final class SelectionIndex {
     private static final int SLICE = 2 * QueueContext.MESSAGES_MAX;
 
     final RankedOffsets matches = new RankedOffsets();
+
+    /** The messages before the cursor that have returned to the queue, and must be tested again. */
+    private final RankedOffsets retests = new RankedOffsets();
+
     private final Selection selection;
     private final StateMemory memory;
     private final IntPredicate mayMatch;
     private final Set<Member> members = new HashSet<>();
     private final Map<Long, Member> ownersOldestFirst = new LinkedHashMap<>();
     private Basis basis;
+    private RecentOffsets returned;
+    private long returnedPosition;
     private long cursor;
     private long chargedBytes;
 
     /** The index starts over when any of this changes. */
-    private record Basis(Backlog backlog, long revision, Filter groupFilter) {}
+    private record Basis(Backlog backlog, int seeks, Filter groupFilter) {}
 
     SelectionIndex(Selection selection, StateMemory memory) {
         this.selection = selection;
@@ -62,15 +69,15 @@ final class SelectionIndex {
                 .selector()
                 .correlationId()
                 .map(SelectionIndex::hashOf)
-                .<IntPredicate>map(hash -> traits -> traits == 0 || (traits & ~PRIORITY_MASK) == hash)
-                .orElse(traits -> true);
+                .<IntPredicate>map(hash -> digest -> digest == 0 || (digest & ~PRIORITY_MASK) == hash)
+                .orElse(digest -> true);
     }
 
     private static int hashOf(String correlationId) {
         return Objects.hashCode(correlationId) << PRIORITY_BITS;
     }
 
-    private static int traitsOf(Record record) {
+    private static int digestOf(Record record) {
         return hashOf(record.lastHeaderValue(JmsFields.CORRELATION_ID)) | (JmsFields.priority(record) + 1);
     }
 
@@ -84,6 +91,7 @@ final class SelectionIndex {
         ownersOldestFirst.values().removeIf(member::equals);
         if (members.isEmpty()) {
             matches.clear();
+            retests.clear();
         }
         account();
         return members.isEmpty();
@@ -92,13 +100,15 @@ final class SelectionIndex {
     /** Examines further messages, as far as the scan's budget allows. May block on the disk. */
     void advance(SelectionScan scan, Filter groupFilter) {
         Basis current = new Basis(
-                scan.backlog, scan.lookahead.revision(selection.selector().usesAttempt()), groupFilter);
+                scan.backlog, scan.lookahead.seeks(), groupFilter);
         if (!current.equals(basis)) {
             basis = current;
-            matches.clear();
-            cursor = 0;
+            returned = scan.lookahead.returned(selection.selector().usesAttempt());
+            startOver();
         }
+        invalidateReturned();
         try {
+            retest(scan);
             if (isBehind(scan) && scan.hasBudget()) {
                 examineSlice(scan);
             }
@@ -110,9 +120,41 @@ final class SelectionIndex {
         }
     }
 
+    private void startOver() {
+        matches.clear();
+        retests.clear();
+        returnedPosition = returned.end();
+        cursor = 0;
+    }
+
+    /** Discards the test results of the messages that have returned to the queue. Does not read the disk. */
+    void invalidateReturned() {
+        Optional<long[]> offsets = returned.from(returnedPosition);
+        if (offsets.isEmpty()) {
+            startOver();
+            return;
+        }
+        for (long offset : offsets.get()) {
+            returnedPosition++;
+            if (offset < cursor) {
+                matches.remove(offset);
+                retests.add(0, offset);
+            }
+        }
+    }
+
+    private void retest(SelectionScan scan) {
+        while (retests.first().isPresent() && scan.hasBudget()) {
+            long offset = retests.first().getAsLong();
+            scan.charge(selection);
+            scan.lookahead.find(offset).ifPresent(entry -> examine(scan, entry));
+            retests.remove(offset);
+        }
+    }
+
     /** Returns whether further rounds would examine more messages. */
     boolean isBehind(SelectionScan scan) {
-        return cursor < scan.lookahead.end() && !isFull();
+        return retests.first().isPresent() || (cursor < scan.lookahead.end() && !isFull());
     }
 
     private boolean isFull() {
@@ -135,16 +177,16 @@ final class SelectionIndex {
     }
 
     private void examine(SelectionScan scan, Entry entry) {
-        int traits = entry.traits();
-        boolean needsRecord = !selection.selector().isAll() || (selection.isByPriority() && traits == 0);
+        int digest = entry.headerDigest();
+        boolean needsRecord = !selection.selector().isAll() || (selection.isByPriority() && digest == 0);
         // An unreadable message counts as a match, because its delivery is what parks or removes it.
         Optional<QueuedRecord> message = needsRecord ? scan.read(entry) : Optional.empty();
-        if (message.isPresent() && traits == 0) {
-            traits = traitsOf(message.get().record());
-            scan.lookahead.remember(entry.offset(), traits);
+        if (message.isPresent() && digest == 0) {
+            digest = digestOf(message.get().record());
+            scan.lookahead.remember(entry.offset(), digest);
         }
         if (message.isEmpty() || message.get().matches(selection.selector(), entry.attempt())) {
-            int priority = traits == 0 ? JmsFields.PRIORITY_DEFAULT : (traits & PRIORITY_MASK) - 1;
+            int priority = digest == 0 ? JmsFields.PRIORITY_DEFAULT : (digest & PRIORITY_MASK) - 1;
             matches.add(selection.isByPriority() ? JmsFields.PRIORITY_MAX - priority : 0, entry.offset());
         }
     }
@@ -169,7 +211,7 @@ final class SelectionIndex {
     }
 
     private long heapBytes() {
-        return matches.heapBytes() + (long) ownersOldestFirst.size() * OWNED_KEY_HEAP_BYTES;
+        return matches.heapBytes() + retests.heapBytes() + (long) ownersOldestFirst.size() * OWNED_KEY_HEAP_BYTES;
     }
 
     private void account() {

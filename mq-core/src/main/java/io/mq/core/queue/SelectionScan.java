@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.core.message.Place;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -32,7 +33,7 @@ final class SelectionScan {
     final Lookahead lookahead;
     private final QueueContext context;
     private final Topic topic;
-    private final Map<Long, Optional<QueuedRecord>> records = new HashMap<>();
+    private final Map<Place, Optional<QueuedRecord>> records = new HashMap<>();
     private long readBytes;
     private long work;
 
@@ -54,13 +55,13 @@ final class SelectionScan {
     /** Returns empty for a damaged or deleted record. */
     Optional<QueuedRecord> read(Entry entry) {
         Optional<QueuedRecord> message = records.computeIfAbsent(
-                entry.offset(),
-                offset -> content(entry).map(record -> {
+                entry.content(),
+                place -> content(entry).map(record -> {
                     readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
                     return new QueuedRecord(
                             topic,
                             backlog.id().partition().partition(),
-                            offset,
+                            entry.offset(),
                             Instant.ofEpochMilli(entry.appendedAt()),
                             record);
                 }));

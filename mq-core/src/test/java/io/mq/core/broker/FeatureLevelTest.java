@@ -1,5 +1,18 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.connection.Destinations;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Lifetime;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.Selection;
+import io.mq.core.queue.WorkRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -85,6 +98,32 @@ class FeatureLevelTest {
         await().during(Duration.ofSeconds(3))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> described().featureLevel() == FeatureLevels.PAYLOADS);
+    }
+
+    @Test
+    void featuresForJakartaMessagingWaitForTheUpgrade() throws IOException {
+        storeDataOfLevel(FeatureLevels.RELEASE_0_4 - 1);
+        Broker broker = fixture.start();
+        TopicConfig deleteSettled = TopicConfig.DEFAULTS.withLifetime(
+                new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+        WorkRequest request = new WorkRequest("topic", "workers", "w", "test", Optional.empty());
+        Function<Selection, CompletableFuture<?>> receive =
+                selection -> broker.queues().receive(request.withSelection(selection), 1, Duration.ZERO);
+        List<Supplier<CompletableFuture<?>>> calls = List.of(
+                () -> broker.connections().open("ann", 1, false),
+                () -> broker.topics().create("queue", 1, deleteSettled),
+                () -> broker.topics().alter("topic", 0, deleteSettled),
+                () -> broker.groups().configurer().alter("strict", Destinations.settings("jms:a = 1", 0)),
+                () -> receive.apply(Selection.parse("a = 1", false, false)),
+                () -> receive.apply(Selection.parse("", true, false)),
+                () -> receive.apply(Selection.parse("", false, true)));
+
+        assertThat(calls).allSatisfy(call -> assertThatThrownBy(() -> call.get().join())
+                .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED)));
+        assertThat(List.of("workers", "strict")).noneMatch(broker::knowsGroup);
+
+        broker.cluster().upgrade().join();
+        calls.forEach(call -> call.get().join());
     }
 
     private void startWithDataOfTheFirstLevel() throws IOException {

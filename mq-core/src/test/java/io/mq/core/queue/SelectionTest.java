@@ -1,5 +1,11 @@
 package io.mq.core.queue;
 
+import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.message.Topic;
+import java.util.concurrent.atomic.AtomicReference;
+import io.mq.core.broker.BrokerFixture;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -107,6 +113,28 @@ class SelectionTest extends QueueFixture {
             token = page.nextToken();
         } while (!token.isEmpty());
         return texts;
+    }
+
+    /** Returns the time by which each journal write advances the clock, which is zero at first. */
+    private AtomicReference<Duration> restartWithSlowJournal() throws IOException {
+        AtomicReference<Duration> timePerCommit = new AtomicReference<>(Duration.ZERO);
+        BrokerListener listener = new BrokerListener() {
+            @Override
+            public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {
+                fixture.passTime(timePerCommit.get());
+            }
+
+            @Override
+            public void published(int messages, int bytes, long nanos) {}
+
+            @Override
+            public void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
+
+            @Override
+            public void checkpointed(long nanos) {}
+        };
+        fixture.withListener(listener).restart();
+        return timePerCommit;
     }
 
     @Test
@@ -346,5 +374,87 @@ class SelectionTest extends QueueFixture {
         assertThat(done).hasSize(1500).doesNotHaveDuplicates();
         assertThat(done.stream().collect(Collectors.groupingBy(i -> i % 37)).values())
                 .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+    }
+
+    @Test
+    void redriveDoesNotStarveAConsumerWithALongBacklog() throws IOException {
+        AtomicReference<Duration> timePerCommit = restartWithSlowJournal();
+        publish(300, i -> record("parked"));
+        settle(receive(300), Action.PARK);
+        publish(6000, i -> record("unwanted"));
+        Puller puller = new Puller("n = 1");
+        assertThat(puller.pull(1)).isEmpty();
+        publish(with("wanted", "n", 1));
+
+        queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1))
+                .join();
+        timePerCommit.set(Duration.ofSeconds(1));
+        fixture.passTime(timePerCommit.get());
+
+        assertThat(texts(puller.pull(1))).containsExactly("wanted");
+        assertThat(statistics().count(DeliveryState.PARKED)).isPositive();
+    }
+
+    @Test
+    void selectorSeesEveryMessageOfALargeReturn() {
+        publish(1500, i -> with("m" + i, "n", i));
+        List<LeasedMessage> held = new ArrayList<>();
+        while (held.size() < 1500) {
+            held.addAll(receive(1000));
+        }
+        settle(held.subList(0, 1), Action.RELEASE);
+        Puller puller = new Puller("JMSXDeliveryCount = 2 AND (n = 1 OR n = 1499)");
+        assertThat(puller.pull(5)).isEmpty();
+
+        nackNewestFirst(held.subList(1, 750));
+        nackNewestFirst(held.subList(750, 1500));
+
+        assertThat(texts(puller.pull(5))).containsExactly("m1", "m1499");
+    }
+
+    @Test
+    void messageThatNoLongerMatchesIsNotRedelivered() {
+        Puller puller = new Puller("JMSXDeliveryCount = 1");
+        publish(record("a"), record("b"), record("c"));
+        settle(puller.pull(1), Action.ACK);
+        nackNewestFirst(puller.pull(1));
+
+        assertThat(texts(puller.pull(5))).containsExactly("c");
+    }
+
+    @Test
+    void drainEndsWhileUnwantedMessagesKeepExpiring() throws IOException {
+        AtomicReference<Duration> timePerCommit = restartWithSlowJournal();
+        publish(500, i -> with("unwanted", "mq.ttl", i + 1));
+        Puller puller = new Puller("n = 1");
+        assertThat(puller.pull(1)).isEmpty();
+
+        timePerCommit.set(Duration.ofMillis(1));
+        fixture.passTime(timePerCommit.get());
+
+        assertThat(puller.pull(1)).isEmpty();
+        assertThat(statistics().count(DeliveryState.READY)).isPositive();
+    }
+
+    @Test
+    void expiryHeaderInAnotherUnitDropsNothing() {
+        publish(with("duration", "mq.expires", 3600), with("seconds", "mq.expires", 1_900_000_000));
+
+        assertThat(texts(receive(5))).containsExactly("duration", "seconds");
+    }
+
+    @Test
+    void selectorsAndPrioritiesWorkOnEncryptedMessages(@TempDir Path directory) throws IOException {
+        fixture.close();
+        fixture = new BrokerFixture(directory).set("mq.encryption.master-key", "00".repeat(32));
+        fixture.start();
+        await().ignoreExceptions().untilAsserted(() -> fixture.create(TOPIC, 1));
+        publish(with("high", "mq.priority", 7), record("usual"), with("highest", "mq.priority", 9));
+        fixture.restart();
+        Puller puller = new Puller("JMSPriority > 4");
+
+        assertThat(browse("jms:JMSPriority > 4", 10)).containsExactly("high", "highest");
+        assertThat(texts(puller.pull(5))).containsExactly("highest", "high");
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.broker.tier;
 
+import io.mq.core.queue.Selection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
@@ -43,9 +44,12 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     private static final String GROUP = "workers";
     private static final int MESSAGES = 14;
 
+    private Selection selection = Selection.PLAIN;
+
     private CompletableFuture<List<LeasedMessage>> receive(Duration wait) {
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.of(Duration.ofHours(1)));
         return broker().queues()
-                .receive(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.of(Duration.ofHours(1))), 100, wait)
+                .receive(request.withSelection(selection), 100, wait)
                 .thenCompose(LeasedBatch::open);
     }
 
@@ -234,5 +238,42 @@ class ColdQueueReadsTest extends ColdTopicFixture {
                 .extracting(QueuedRecord::offset)
                 .isEqualTo(OFFSETS));
         assertThat(count(DeliveryState.PARKED)).isEqualTo(MESSAGES);
+    }
+
+    @Test
+    void selectorAndBrowserReadColdMessages() throws IOException {
+        evict(TOPIC);
+        selection = Selection.parse("jms:JMSPriority = 4", true, false);
+        settle(receiveAll(1), Action.RELEASE);
+
+        fixture.restart();
+        List<ListedMessage> listed = new ArrayList<>();
+        String token = "";
+        do {
+            Listing.Request request = new Listing.Request(DeliveryState.READY, "", 100, token);
+            Listing page = operations().list(TOPIC, GROUP, request.withSelector("jms:a IS NULL")).join();
+            listed.addAll(page.messages());
+            token = page.nextToken();
+        } while (!token.isEmpty());
+        assertThat(listed).hasSize(MESSAGES);
+
+        fixture.restart();
+        receiveAll(1);
+    }
+
+    @Test
+    void chosenMessagesAreNotLeasedAndReleasedInALoopDuringAnOutage() throws IOException {
+        settle(receiveAll(1), Action.RELEASE);
+        evict(TOPIC);
+        long before = fixture.store().load().applied().index();
+        store.setReachable(false);
+        selection = Selection.parse("", false, true);
+
+        assertFails(receive(Duration.ZERO), Reason.STORE_UNAVAILABLE);
+
+        repairStore();
+        fixture.restart();
+        assertThat(fixture.store().load().applied().index() - before).isLessThan(5);
+        receiveAll(1);
     }
 }
