@@ -235,6 +235,9 @@ final class KeyOrder {
     }
 
     long heapBytes() {
-        return (long) byKey.size() * KEY_HEAP_BYTES + (long) heldByMember.size() * MEMBER_HEAP_BYTES + (revived == null ? 0 : revived.heapBytes()) + (revivedOrRetried == null ? 0 : revivedOrRetried.heapBytes());
+        return (long) byKey.size() * KEY_HEAP_BYTES
+                + (long) heldByMember.size() * MEMBER_HEAP_BYTES
+                + (revived == null ? 0 : revived.heapBytes())
+                + (revivedOrRetried == null ? 0 : revivedOrRetried.heapBytes());
     }
 }

@@ -1,11 +1,11 @@
 package io.mq.core.backlog;
 
-import java.util.Optional;
 import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Arrival;
 import io.mq.core.message.Place;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -82,7 +82,12 @@ public final class Lookahead {
     }
 
     private Entry entryOf(Slot slot) {
-        return new Entry(slot.offset, slot.content(backlog.id().partition()), slot.appendedAt, slot.attempts + 1, slot.headerDigest);
+        return new Entry(
+                slot.offset,
+                slot.content(backlog.id().partition()),
+                slot.appendedAt,
+                slot.attempts + 1,
+                slot.headerDigest);
     }
 
     /** Caches a digest of the message's headers on this node, so that later consumers need not read the record. */

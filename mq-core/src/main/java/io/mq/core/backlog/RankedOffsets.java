@@ -1,9 +1,9 @@
 package io.mq.core.backlog;
 
-import java.util.OptionalLong;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 

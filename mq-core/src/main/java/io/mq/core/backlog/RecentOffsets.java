@@ -17,10 +17,10 @@ public final class RecentOffsets {
     private long end;
 
     synchronized void add(long offset) {
-            if (end == ring.length && end < CAPACITY) {
-                ring = Arrays.copyOf(ring, 2 * ring.length);
-            }
-            ring[(int) (end++ % CAPACITY)] = offset;
+        if (end == ring.length && end < CAPACITY) {
+            ring = Arrays.copyOf(ring, 2 * ring.length);
+        }
+        ring[(int) (end++ % CAPACITY)] = offset;
     }
 
     /** Returns the position of the next offset to be added. */

@@ -131,9 +131,21 @@ public final class Queues {
                 : context.host()
                         .caughtUp()
                         .thenRun(request.permissionCheck())
+                        .thenRun(() -> requireClaimedGroup(request.group()))
                         .thenCompose(allowed -> context.host().topic(request.topic()));
         return found.thenCompose(topic ->
                 context.host().begin(request.group(), topic, request.start()).thenApply(begun -> topic));
+    }
+
+    /** Only the claim may create its group, because a consumer would do so without the subscription's selector. */
+    private void requireClaimedGroup(String group) {
+        if (!context.state().hasGroup(group)) {
+            throw BrokerException.of(
+                    Reason.GROUP_NOT_FOUND,
+                    "group '%s' of this consumer's claim was deleted; release the claim and subscribe again"
+                            .formatted(group),
+                    Map.of("consumer_group", group));
+        }
     }
 
     /** Settles messages and returns one result per settlement, in the same order. */

@@ -1,10 +1,10 @@
 package io.mq.core.queue;
 
-import io.mq.core.backlog.RecentOffsets;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead.Entry;
 import io.mq.core.backlog.RankedOffsets;
+import io.mq.core.backlog.RecentOffsets;
 import io.mq.core.filter.Filter;
 import io.mq.core.filter.JmsFields;
 import java.util.HashSet;
@@ -99,8 +99,7 @@ final class SelectionIndex {
 
     /** Examines further messages, as far as the scan's budget allows. May block on the disk. */
     void advance(SelectionScan scan, Filter groupFilter) {
-        Basis current = new Basis(
-                scan.backlog, scan.lookahead.seeks(), groupFilter);
+        Basis current = new Basis(scan.backlog, scan.lookahead.seeks(), groupFilter);
         if (!current.equals(basis)) {
             basis = current;
             returned = scan.lookahead.returned(selection.selector().usesAttempt());

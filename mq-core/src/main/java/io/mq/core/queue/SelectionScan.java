@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.message.Place;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
@@ -8,6 +7,7 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Lookahead;
 import io.mq.core.backlog.Lookahead.Entry;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,23 +1,18 @@
 package io.mq.core.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import io.mq.core.broker.connection.Destinations;
+import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Selection;
 import io.mq.core.queue.WorkRequest;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.mq.core.cluster.ClusterDescription;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.state.FeatureLevel;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
@@ -25,7 +20,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,8 +118,9 @@ class FeatureLevelTest {
                 () -> receive.apply(Selection.parse("", true, false)),
                 () -> receive.apply(Selection.parse("", false, true)));
 
-        assertThat(calls).allSatisfy(call -> assertThatThrownBy(() -> call.get().join())
-                .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED)));
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(() -> call.get().join())
+                        .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED)));
         assertThat(List.of("workers", "strict")).noneMatch(broker::knowsGroup);
 
         broker.cluster().upgrade().join();

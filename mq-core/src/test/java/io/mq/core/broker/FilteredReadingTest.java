@@ -288,7 +288,9 @@ class FilteredReadingTest {
 
     @Test
     void messagePastItsAbsoluteExpiryIsNotDelivered() {
-        publish(Compression.NONE, List.of(new Header("mq.expires", "1000000000000"), new Header("mq.expires", "99999999999999")));
+        publish(
+                Compression.NONE,
+                List.of(new Header("mq.expires", "1000000000000"), new Header("mq.expires", "99999999999999")));
 
         consume("", 100).awaitOffsets(List.of(1L));
         assertThat(fetchBatches(0)).containsExactly(1L);

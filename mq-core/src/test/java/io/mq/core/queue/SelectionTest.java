@@ -1,11 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.broker.metrics.BrokerListener;
-import io.mq.core.message.Topic;
-import java.util.concurrent.atomic.AtomicReference;
-import io.mq.core.broker.BrokerFixture;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,13 +7,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SelectionTest extends QueueFixture {
     /** A stream with priority order and key affinity, which has credit only while it pulls. */

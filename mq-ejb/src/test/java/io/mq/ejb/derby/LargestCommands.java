@@ -323,6 +323,11 @@ final class LargestCommands {
                 .toList();
         add(
                 new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),
+                new ConfigureGroupCommand(
+                        queue.group(),
+                        Optional.of(settings),
+                        settings.withFilter("jms:a='" + "€".repeat(4088) + "'"),
+                        MILLIS),
                 new CommitOffsetCommand(queue.group(), PARTITION, 0, "", GroupOffset.NEVER),
                 new LeaseCommand(
                         queue,
@@ -330,6 +335,20 @@ final class LargestCommands {
                         RETRIES,
                         new Admission(0, MESSAGES, arrivals),
                         List.of(new LeaseDemand(lease, MESSAGES, Integer.MAX_VALUE, 0, true, true))),
+                new LeaseCommand(
+                        queue,
+                        MILLIS,
+                        RETRIES,
+                        Admission.NONE,
+                        List.of(new LeaseDemand(
+                                lease,
+                                MESSAGES,
+                                Integer.MAX_VALUE,
+                                0,
+                                true,
+                                true,
+                                Collections.nCopies(
+                                        MESSAGES, new LeaseCommand.Choice(Long.MAX_VALUE, Long.MAX_VALUE))))),
                 new SettleCommand(queue, MILLIS, RETRIES, settlements),
                 new CopyMessagesCommand(
                         queue,

@@ -73,14 +73,22 @@ public final class GroupStarter implements GroupStarts {
     }
 
     /**
-     * Stores initial offsets for partitions that were added to the topic. Does nothing if the group has been deleted in
-     * the meantime.
+     * Stores a queue group's initial offsets for partitions that were added to the topic. Does nothing if the group has
+     * been deleted in the meantime.
      */
     public CompletableFuture<Void> startAddedPartitions(String group, Topic topic) {
+        // Offsets are also missing while another node deletes a subscription. That deletion removes the settings first,
+        // but this node's replica of the catalog may be behind.
+        return shards.caughtUp(List.of(shards.catalog()))
+                .thenComposeAsync(upToDate -> startIfStillQueue(group, topic), context::execute);
+    }
+
+    private CompletableFuture<Void> startIfStillQueue(String group, Topic topic) {
         FirstOffsets offsets = new FirstOffsets(shards.state(), group, topic, StartPosition.EARLIEST);
         return sequencer.change(
                 group,
                 () -> offsets.missing().size() == topic.partitions()
+                                || !shards.state().settings(group).isQueue()
                         ? CompletableFuture.completedFuture(null)
                         : begin(group, topic, offsets, stored -> {}));
     }

@@ -1,6 +1,5 @@
 package io.mq.core.broker.tier;
 
-import io.mq.core.queue.Selection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
@@ -21,6 +20,7 @@ import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Selection;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.Settlement.Action;
 import io.mq.core.queue.WorkRequest;
@@ -251,7 +251,9 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         String token = "";
         do {
             Listing.Request request = new Listing.Request(DeliveryState.READY, "", 100, token);
-            Listing page = operations().list(TOPIC, GROUP, request.withSelector("jms:a IS NULL")).join();
+            Listing page = operations()
+                    .list(TOPIC, GROUP, request.withSelector("jms:a IS NULL"))
+                    .join();
             listed.addAll(page.messages());
             token = page.nextToken();
         } while (!token.isEmpty());
