@@ -41,7 +41,18 @@ final class GrpcAccessMatrix {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller", "ListTokens", "KeepConnection", "CloseConnection", "ReleaseClaim", "AbortTransaction", "ListTransactions");
+            "Ping",
+            "PingStream",
+            "WatchLeader",
+            "ListTopics",
+            "ListConsumerGroups",
+            "DescribeCaller",
+            "ListTokens",
+            "KeepConnection",
+            "CloseConnection",
+            "ReleaseClaim",
+            "AbortTransaction",
+            "ListTransactions");
 
     /**
      * The values of string fields in requests, by field name. Each request is built from its protobuf descriptor and
@@ -65,13 +76,13 @@ final class GrpcAccessMatrix {
 
     /** Complete requests in protobuf's text format, by method. A connection id belongs to its first user. */
     private static final Map<String, String> FIELDS = Map.of(
-"KeepConnection", "connection_id: NEW_ID",
-"AcquireClaim", "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
-"Transact", PUBLISH,
-"AbortTransaction", "id { transactor_id: 1 sequence: 1 }",
-"PrepareTransaction", "xid: 'x' " + PUBLISH,
-"DecideTransaction", "xid: 'x' decision: ROLLBACK force: true",
-"ForgetTransaction", "xid: 'x'");
+            "KeepConnection", "connection_id: NEW_ID",
+            "AcquireClaim", "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
+            "Transact", PUBLISH,
+            "AbortTransaction", "id { transactor_id: 1 sequence: 1 }",
+            "PrepareTransaction", "xid: 'x' " + PUBLISH,
+            "DecideTransaction", "xid: 'x' decision: ROLLBACK force: true",
+            "ForgetTransaction", "xid: 'x'");
 
     private final Channel channel;
     private long lastId;
@@ -127,10 +138,10 @@ final class GrpcAccessMatrix {
         Message prototype = (Message) ((PrototypeMarshaller<Q>) method.getRequestMarshaller()).getMessagePrototype();
         Message request = filled(prototype.newBuilderForType());
         String fields = FIELDS.get(method.getBareMethodName());
-if (fields != null) {
-return (Q) TextFormat.parse(fields.replace("NEW_ID", Long.toString(++lastId)), prototype.getClass());
-}
-if (request instanceof ExplainAccessRequest explain) {
+        if (fields != null) {
+            return (Q) TextFormat.parse(fields.replace("NEW_ID", Long.toString(++lastId)), prototype.getClass());
+        }
+        if (request instanceof ExplainAccessRequest explain) {
             return (Q) explain.toBuilder().setUser("admin").build();
         }
         if (request instanceof SeekRequest seek) {
