@@ -49,6 +49,7 @@ class ConnectionRecordTest extends WithRealBroker {
         String replies = one.createTemporaryQueue().name();
         admin.createTopic(replies + ".dlq", 1).join();
         client.producer(replies).send(Message.of("reply")).join();
+        client.producer(replies).close();
         publish("unrelated");
         assertRefused("CLIENT_ID_IN_USE", () -> other.claimClientId("café 1"));
 

@@ -7,6 +7,7 @@ import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import java.time.Instant;
@@ -39,6 +40,12 @@ public final class ProducerStates implements StatePart {
     private final TableChanges<Long, ProducerState> changes = new TableChanges<>();
     private final TableChanges<ProducerSequences.Key, ProducerSequences> sequenceChanges = new TableChanges<>();
 
+    /**
+     * The temporary topic for which a producer was opened, by producer id. It finds the producers that have stored
+     * nothing. No command reads it, so it is not saved: after a restart, such a producer expires in the normal way.
+     */
+    private final Map<Long, Integer> temporaryTopics = new ConcurrentHashMap<>();
+
     ProducerStates(Catalog catalog) {
         this.catalog = catalog;
     }
@@ -62,9 +69,13 @@ public final class ProducerStates implements StatePart {
         return sequences.hasProducer(producerId);
     }
 
-    /** Returns the producers that have sequence state in a topic. The stream may contain duplicates. */
+    /** Returns the producers of a temporary topic. The stream may contain duplicates. */
     public Stream<Long> producersOf(int topicId) {
-        return sequences.producersOf(topicId);
+        return Stream.concat(
+                sequences.producersOf(topicId),
+                temporaryTopics.entrySet().stream()
+                        .filter(opened -> opened.getValue() == topicId)
+                        .map(Map.Entry::getKey));
     }
 
     /** Returns the number of (producer, partition) pairs that have sequence state. */
@@ -111,6 +122,11 @@ public final class ProducerStates implements StatePart {
     }
 
     private Opened opened(ProducerState producer, int topicId) {
+        if (Claim.isTemporaryName(catalog.require(topicId).name())) {
+            temporaryTopics.put(producer.id(), topicId);
+        } else {
+            temporaryTopics.remove(producer.id());
+        }
         return new Opened(producer.epoch(), nextSequences(producer.id(), topicId));
     }
 
@@ -224,6 +240,7 @@ public final class ProducerStates implements StatePart {
             ProducerState producer = producers.get(id);
             if (isIdle(producer, idleSince)) {
                 producers.remove(id);
+                temporaryTopics.remove(id);
                 byUse.remove(producer);
                 changes.remove(id);
                 sequences.removeProducer(id, sequenceChanges::remove);
@@ -253,6 +270,7 @@ public final class ProducerStates implements StatePart {
     public void clear() {
         producers.values().forEach(byUse::remove);
         producers.clear();
+        temporaryTopics.clear();
         sequences.clear();
     }
 }
