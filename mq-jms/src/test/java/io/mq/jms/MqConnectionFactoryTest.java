@@ -71,6 +71,15 @@ class MqConnectionFactoryTest {
     }
 
     @Test
+    void passwordInTheUrlReachesNeitherAnErrorNorTheUserName() {
+        assertThat(new MqConnectionFactory("a:1?user=ann;password=zz").getUser())
+                .isEqualTo("ann");
+        assertThatThrownBy(() -> factory.setUrl("a:1?tls=yes;password=zz")).hasMessageNotContaining("zz");
+        assertThatThrownBy(() -> factory.setUrl("a:1&password=zz")).hasMessageNotContaining("zz");
+        assertThatThrownBy(() -> factory.setUrl("a:1?password=%zz")).hasMessageNotContaining("zz");
+    }
+
+    @Test
     void everyOptionIsABeanProperty() throws Exception {
         assertThat(Introspector.getBeanInfo(MqConnectionFactory.class).getPropertyDescriptors())
                 .filteredOn(property -> property.getReadMethod() != null && property.getWriteMethod() != null)

@@ -71,7 +71,7 @@ public final class JmsErrors {
                     "RESOURCE_EXHAUSTED",
                     "TRANSACTION_TOO_LARGE" -> new ResourceAllocationException(text, code);
             case "CLIENT_CLOSED", "CONNECTION_LOST", "SUBSCRIPTION_IN_USE" -> new IllegalStateException(text, code);
-            case "TRANSACTION_ROLLED_BACK" -> new TransactionRolledBackException(text, code);
+            case "TRANSACTION_ROLLED_BACK", "TRANSACTION_TIMEOUT" -> new TransactionRolledBackException(text, code);
             default ->
                 field.endsWith("selector") || field.endsWith("filter")
                         ? new InvalidSelectorException(text, code)

@@ -29,7 +29,7 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
             return new Options(DEFAULTS.addresses, values);
         }
         String[] parts = url.split("\\?", 2);
-        if (parts[0].matches(".*[/(@;].*")) {
+        if (parts[0].matches(".*[/(@;&=].*")) {
             throw new IllegalArgumentException(
                     "expected a URL of the form host:port[,host:port...][?name=value&...], without a scheme such as tcp://");
         }
@@ -40,17 +40,24 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
         if (parts.length == 1 || parts[1].isEmpty()) {
             return result;
         }
-        for (String pair : parts[1].split("&", -1)) {
+        for (String pair : parts[1].split("[&;]", -1)) {
             String[] nameAndValue = pair.split("=", 2);
             if (nameAndValue.length < 2) {
                 throw new IllegalArgumentException(
-                        "an option in the URL has no value; write name=value, and %26 for & within a value");
+                        "an option in the URL has no value; write name=value, and within a value %26 for & and %3B for ;");
             }
-            // A plus sign is common in passwords and tokens, so it does not stand for a space.
-            String value = URLDecoder.decode(nameAndValue[1].replace("+", "%2B"), StandardCharsets.UTF_8);
-            result = result.with(Option.named(nameAndValue[0]), value);
+            result = result.with(Option.named(nameAndValue[0]), decode(nameAndValue[1]));
         }
         return result;
+    }
+
+    private static String decode(String value) {
+        // URLDecoder's own error would quote a part of the value.
+        if (value.matches("(?s).*%(?!\\p{XDigit}{2}).*")) {
+            throw new IllegalArgumentException("a value in the URL is not percent-encoded; write %25 for %");
+        }
+        // A plus sign is common in passwords and tokens, so it does not stand for a space.
+        return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
     /** Returns a copy with this value. Null or an empty string restores the default. */

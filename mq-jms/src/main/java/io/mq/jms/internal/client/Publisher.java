@@ -34,10 +34,10 @@ public final class Publisher {
     private final MqClient client;
     private final Duration timeout;
 
-    /** Least recently used first. Also the lock for the counters of each outlet. */
-    private final Map<String, Outlet> outlets = new LinkedHashMap<>(16, 0.75f, true);
+    /** Least recently used first. Also the lock for the counters of each sender. */
+    private final Map<String, TopicSender> senders = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final class Outlet {
+    private final class TopicSender {
         final String topic;
         long sends;
         long usedNanos;
@@ -46,7 +46,7 @@ public final class Publisher {
         volatile boolean isBusy;
         volatile Producer producer;
 
-        Outlet(String topic) {
+        TopicSender(String topic) {
             this.topic = topic;
         }
 
@@ -60,7 +60,7 @@ public final class Publisher {
             return producer;
         }
 
-        /** An outlet with pending sends must stay, or a later send could overtake them. */
+        /** A sender with pending sends must stay, or a later send could overtake them. */
         boolean isReplaceable() {
             return pending == 0 && (producer == null || hasFailed || System.nanoTime() - usedNanos > IDLE.toNanos());
         }
@@ -79,14 +79,14 @@ public final class Publisher {
 
     /** Sends a message. The method may block until it is stored, and may throw instead of failing the future. */
     public CompletableFuture<Void> send(String topic, Message message, boolean isAsynchronous) {
-        Outlet outlet = begin(topic, isAsynchronous);
-        if (outlet == null) {
+        TopicSender sender = begin(topic, isAsynchronous);
+        if (sender == null) {
             return commit(transaction -> transaction.send(topic, message));
         }
         CompletableFuture<Void> sent = new CompletableFuture<>();
         try {
-            outlet.open().send(message, (published, failure) -> {
-                end(outlet, failure);
+            sender.open().send(message, (published, failure) -> {
+                end(sender, failure);
                 if (failure == null) {
                     sent.complete(null);
                 } else {
@@ -94,7 +94,7 @@ public final class Publisher {
                 }
             });
         } catch (RuntimeException e) {
-            end(outlet, e);
+            end(sender, e);
             throw e;
         }
         return sent;
@@ -109,38 +109,38 @@ public final class Publisher {
         return SENT;
     }
 
-    /** Counts a send, and returns its outlet if the topic is busy. */
-    private Outlet begin(String topic, boolean isAsynchronous) {
-        synchronized (outlets) {
-            Outlet outlet = outlets.get(topic);
-            if (outlet != null && outlet.hasFailed && outlet.pending == 0) {
-                outlets.remove(topic).close();
-            } else if (outlet == null && outlets.size() >= TOPICS_MAX && !tryEvict()) {
+    /** Counts a send, and returns its sender if the topic is busy. */
+    private TopicSender begin(String topic, boolean isAsynchronous) {
+        synchronized (senders) {
+            TopicSender sender = senders.get(topic);
+            if (sender != null && sender.hasFailed && sender.pending == 0) {
+                senders.remove(topic).close();
+            } else if (sender == null && senders.size() >= TOPICS_MAX && !tryEvict()) {
                 return null;
             }
-            outlet = outlets.computeIfAbsent(topic, Outlet::new);
-            outlet.isBusy = outlet.isBusy || isAsynchronous || ++outlet.sends > BUSY_SENDS;
-            if (!outlet.isBusy) {
+            sender = senders.computeIfAbsent(topic, TopicSender::new);
+            sender.isBusy = sender.isBusy || isAsynchronous || ++sender.sends > BUSY_SENDS;
+            if (!sender.isBusy) {
                 return null;
             }
-            outlet.usedNanos = System.nanoTime();
-            outlet.pending++;
-            return outlet;
+            sender.usedNanos = System.nanoTime();
+            sender.pending++;
+            return sender;
         }
     }
 
     private boolean tryEvict() {
-        Optional<Outlet> idle =
-                outlets.values().stream().filter(Outlet::isReplaceable).findFirst();
-        idle.ifPresent(outlet -> outlets.remove(outlet.topic).close());
+        Optional<TopicSender> idle =
+                senders.values().stream().filter(TopicSender::isReplaceable).findFirst();
+        idle.ifPresent(sender -> senders.remove(sender.topic).close());
         return idle.isPresent();
     }
 
     /** After a failure the producer may have stopped for good, unless only the message was at fault. */
-    private void end(Outlet outlet, RuntimeException failure) {
-        synchronized (outlets) {
-            outlet.pending--;
-            outlet.hasFailed =
+    private void end(TopicSender sender, RuntimeException failure) {
+        synchronized (senders) {
+            sender.pending--;
+            sender.hasFailed =
                     failure instanceof MqException refused && !refused.reason().endsWith("_TOO_LARGE");
         }
     }

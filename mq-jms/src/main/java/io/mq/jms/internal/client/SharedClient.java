@@ -1,6 +1,8 @@
 package io.mq.jms.internal.client;
 
 import io.mq.client.MqClient;
+import io.mq.client.QueueReceiver;
+import io.mq.client.ReceiverConfig;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread-safe. The client's callbacks run on its event loop, so they must never block or call the application.
  */
 public final class SharedClient {
-    /** A server allows 1,000 streams per socket by default, and each consumer needs one. */
+    /** A server allows 1,000 streams per socket by default, and each connection may need one for its record. */
     private static final int CONNECTIONS_MAX = 100;
 
     /** Bounds the unused sockets and threads of an application that signs in as many users in turn. */
@@ -38,22 +40,27 @@ public final class SharedClient {
             Option.ALLOWED_CLASSES,
             Option.LAZY_CONNECT);
 
-    /** The open clients. Also the lock for {@link #connections} and {@link #expiry}. */
+    /** The open clients. Also the lock for {@link #references} and {@link #expiry}. */
     private static final List<SharedClient> OPEN = new ArrayList<>();
 
     private final Options options;
     private final MqClient client;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Threads.named("mq-jms-timer"));
     private final Publisher publisher;
+    private final ReceiverClients receivers;
     private final Reachability reachability;
     private final KnownDestinations known = new KnownDestinations();
     private final Set<String> branches = ConcurrentHashMap.newKeySet();
-    private int connections;
+
+    /** The connections, XA branches and XA calls that keep the client open. */
+    private int references;
+
     private Future<?> expiry;
 
     private SharedClient(Options options) {
         this.options = options;
         client = build(options);
+        receivers = new ReceiverClients(client, () -> build(options));
         publisher = new Publisher(client, options.retryTimeout());
         reachability = new Reachability(client, options, timer);
         timer.setRemoveOnCancelPolicy(true);
@@ -67,7 +74,7 @@ public final class SharedClient {
         Options key = new Options(options.addresses(), values);
         synchronized (OPEN) {
             SharedClient shared = findOrCreate(key);
-            shared.connections++;
+            shared.references++;
             if (shared.expiry != null) {
                 shared.expiry.cancel(false);
             }
@@ -77,7 +84,7 @@ public final class SharedClient {
 
     private static SharedClient findOrCreate(Options key) throws JMSException {
         for (SharedClient shared : OPEN) {
-            if (shared.connections < CONNECTIONS_MAX && shared.options.equals(key)) {
+            if (shared.references < CONNECTIONS_MAX && shared.options.equals(key)) {
                 return shared;
             }
         }
@@ -123,6 +130,10 @@ public final class SharedClient {
         return client;
     }
 
+    public QueueReceiver openReceiver(ReceiverConfig config) {
+        return receivers.open(config);
+    }
+
     public Publisher publisher() {
         return publisher;
     }
@@ -138,8 +149,11 @@ public final class SharedClient {
     /** Keeps the client open until one more {@link #release}. Returns false if it has already closed. */
     public boolean tryRetain() {
         synchronized (OPEN) {
-            connections++;
-            return OPEN.contains(this);
+            boolean isOpen = OPEN.contains(this);
+            if (isOpen) {
+                references++;
+            }
+            return isOpen;
         }
     }
 
@@ -158,11 +172,11 @@ public final class SharedClient {
 
     public void release() {
         synchronized (OPEN) {
-            if (--connections > 0) {
+            if (--references > 0) {
                 return;
             }
             int idleMillis = options.number(Option.IDLE_TIMEOUT_MILLIS);
-            long idle = OPEN.stream().filter(shared -> shared.connections == 0).count();
+            long idle = OPEN.stream().filter(shared -> shared.references == 0).count();
             // After a failure, a new client connects sooner, because this one backs off.
             if (idleMillis > 0 && idle <= IDLE_CLIENTS_MAX && !reachability.hasFailed()) {
                 expiry = timer.schedule(this::closeIfIdle, idleMillis, TimeUnit.MILLISECONDS);
@@ -174,11 +188,12 @@ public final class SharedClient {
 
     private void closeIfIdle() {
         synchronized (OPEN) {
-            if (connections > 0 || !OPEN.remove(this)) {
+            if (references > 0 || !OPEN.remove(this)) {
                 return;
             }
         }
         timer.shutdown();
+        receivers.close();
         client.close();
     }
 }

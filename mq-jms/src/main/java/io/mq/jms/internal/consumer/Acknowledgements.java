@@ -1,7 +1,6 @@
 package io.mq.jms.internal.consumer;
 
 import io.mq.client.LeasedMessage;
-import io.mq.client.MqException;
 import io.mq.client.QueueReceiver;
 import io.mq.client.Transaction;
 import io.mq.jms.internal.client.JmsErrors;
@@ -31,6 +30,10 @@ public final class Acknowledgements {
     private final Duration timeout;
     private Map<QueueReceiver, List<LeasedMessage>> unacknowledged = new HashMap<>();
     private volatile CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
+
+    /** The acknowledgements for which {@link #acknowledge} stopped waiting. Its next call reports their result. */
+    private volatile CompletableFuture<?> unconfirmed = CompletableFuture.completedFuture(null);
+
     private volatile boolean isClosed;
 
     /** The mode applies while there is no transaction. */
@@ -94,12 +97,16 @@ public final class Acknowledgements {
         if (mode != Session.CLIENT_ACKNOWLEDGE) {
             return;
         }
+        List<CompletableFuture<?>> acks = new ArrayList<>(List.of(unconfirmed));
+        takeAll().forEach((receiver, messages) -> acks.add(receiver.ackAsync(messages)));
+        CompletableFuture<?> all = CompletableFuture.allOf(acks.toArray(CompletableFuture<?>[]::new));
+        unconfirmed = CompletableFuture.completedFuture(null);
         try {
-            CompletableFuture.allOf(takeAll().entrySet().stream()
-                            .map(held -> held.getKey().ackAsync(held.getValue()))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException | ExecutionException | TimeoutException | MqException e) {
+            all.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException | TimeoutException e) {
+            unconfirmed = all;
+            throw JmsErrors.of(e);
+        } catch (ExecutionException e) {
             throw JmsErrors.of(e);
         }
     }

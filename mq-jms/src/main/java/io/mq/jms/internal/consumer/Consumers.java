@@ -20,7 +20,7 @@ public final class Consumers {
 
     final ConnectionScope scope;
     final Acknowledgements acknowledgements;
-    final Gate gate = new Gate();
+    final DeliveryMonitor monitor = new DeliveryMonitor();
 
     /** The consumers that are open or have unsettled messages. */
     private final List<MqConsumer> consumers = new CopyOnWriteArrayList<>();
@@ -55,7 +55,12 @@ public final class Consumers {
             listenerThread = Threads.named("mq-jms-listener").newThread(this::dispatch);
             listenerThread.start();
         }
-        gate.signal();
+        monitor.signal();
+    }
+
+    /** Lets listeners continue that have paused because their transaction was full. */
+    public void resumeListeners() {
+        monitor.signal();
     }
 
     public boolean isListenerThread() {
@@ -70,50 +75,50 @@ public final class Consumers {
     private void dispatch() {
         LISTENER_OF.set(scope);
         while (!isClosing) {
-            long seen = gate.signals();
+            long seen = monitor.signals();
             boolean hasDelivered = false;
             for (MqConsumer consumer : consumers) {
-                gate.awaitUninterruptibly(previousAcknowledgedOr(() -> isClosing));
+                monitor.awaitUninterruptibly(previousAcknowledgedOr(() -> isClosing));
                 // An interrupt that one listener leaves behind must not fail the calls of the next.
                 Thread.interrupted();
                 hasDelivered |= !isClosing && consumer.tryDispatch();
             }
             if (!hasDelivered) {
-                gate.awaitUninterruptibly(() -> isClosing || gate.signals() != seen);
+                monitor.awaitUninterruptibly(() -> isClosing || monitor.signals() != seen);
             }
         }
     }
 
-    /** Returns a condition for which a thread can wait at the gate. */
+    /** Returns a condition that signals the monitor when the previous acknowledgement completes. */
     BooleanSupplier previousAcknowledgedOr(BooleanSupplier isCancelled) {
         CompletableFuture<?> previous = acknowledgements.previous();
         if (!previous.isDone()) {
-            var unused = previous.thenRun(gate::signal);
+            var unused = previous.thenRun(monitor::signal);
         }
         return () -> previous.isDone() || isCancelled.getAsBoolean();
     }
 
     /** Allows or prevents new deliveries, without waiting. */
     public void setStarted(boolean isStarted) {
-        gate.setStarted(isStarted && !isClosing);
+        monitor.setStarted(isStarted && !isClosing);
     }
 
     public void awaitListener() {
-        gate.awaitListener();
+        monitor.awaitListener();
     }
 
     /** Gives the prefetched messages of a stopped session to other consumers. */
     public void releasePrefetched() {
         consumers.forEach(MqConsumer::releasePrefetched);
         // If the connection was started again meanwhile, the listeners have to ask for messages anew.
-        gate.signal();
+        monitor.signal();
     }
 
     /** Ends all deliveries, and waits for those in progress. */
     public void endDeliveries() {
         isClosing = true;
-        gate.setStarted(false);
-        gate.awaitListener();
+        monitor.setStarted(false);
+        monitor.awaitListener();
         consumers.forEach(MqConsumer::endDeliveries);
     }
 

@@ -2,7 +2,7 @@ package io.mq.jms.internal.consumer;
 
 import io.mq.client.MqException;
 import io.mq.jms.internal.client.JmsErrors;
-import io.mq.jms.internal.consumer.Inbox.Delivery;
+import io.mq.jms.internal.consumer.MessageReader.Delivery;
 import io.mq.jms.internal.destination.Source;
 import io.mq.jms.internal.spi.ConsumerExtras;
 import jakarta.jms.IllegalStateException;
@@ -32,10 +32,10 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
     private static final Duration ACKNOWLEDGEMENT_WAIT = Duration.ofSeconds(2);
 
     private final Consumers session;
-    private final Gate gate;
+    private final DeliveryMonitor monitor;
     private final Acknowledgements acknowledgements;
     private final Source source;
-    private final Inbox inbox;
+    private final MessageReader reader;
     private final String selector;
     private final boolean noLocal;
     private volatile MessageListener listener;
@@ -54,9 +54,9 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
         this.source = source;
         this.selector = selector;
         this.noLocal = noLocal;
-        gate = session.gate;
+        monitor = session.monitor;
         acknowledgements = session.acknowledgements;
-        inbox = new Inbox(source, session.scope.decoder(), acknowledgements::acknowledge);
+        reader = new MessageReader(source, session.scope.decoder(), acknowledgements::acknowledge);
     }
 
     @Override
@@ -76,7 +76,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
 
     @Override
     public <T> T receiveBody(Class<T> type, long timeoutMillis) throws JMSException {
-        if (!acknowledgements.isAutomatic()) {
+        if (!JmsErrors.call(acknowledgements::isAutomatic)) {
             Message message = receive(timeoutMillis);
             return message == null ? null : bodyOf(message, type);
         }
@@ -127,7 +127,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
         public void release() {
             if (!isDecided) {
                 isDecided = true;
-                giveBack(delivery);
+                returnToBroker(delivery);
             }
         }
     }
@@ -138,30 +138,32 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
         return delivery.message();
     }
 
-    private void giveBack(Delivery delivery) {
-        inbox.putBack(delivery);
-        inbox.releaseAll();
+    /** A message that a transaction has refused must not stay here, where it would overtake those that roll back. */
+    private void returnToBroker(Delivery delivery) {
+        reader.putBack(delivery);
+        reader.releaseAll();
     }
 
-    /** Waits for a message. If the handover fails, the message remains the next one. */
+    /** Waits for a message. If the handover fails, the message is not consumed. */
     private <T> T handOver(long timeoutMillis, Handover<T> handover) throws JMSException {
         if (getMessageListener() != null) {
             throw new IllegalStateException("the consumer has a MessageListener; remove it before calling receive");
         }
         Delivery delivery = null;
-        gate.enterReceive(this);
+        monitor.enterReceive(this);
         try {
             delivery = awaitDelivery(timeoutMillis);
-            T result = delivery == null ? null : handover.apply(delivery);
-            delivery = null;
-            return result;
-        } catch (InterruptedException | MqException | java.lang.IllegalStateException e) {
+            return delivery == null ? null : handover.apply(delivery);
+        } catch (JMSException wrongBodyType) {
+            reader.putBack(delivery);
+            throw wrongBodyType;
+        } catch (InterruptedException | RuntimeException e) {
+            if (delivery != null) {
+                returnToBroker(delivery);
+            }
             throw JmsErrors.of(e);
         } finally {
-            if (delivery != null) {
-                inbox.putBack(delivery);
-            }
-            gate.exitReceive(this);
+            monitor.exitReceive(this);
         }
     }
 
@@ -170,12 +172,12 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
                 ? FOREVER_NANOS
                 : Math.min(FOREVER_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMillis)));
         long deadline = System.nanoTime() + nanos;
-        if (!gate.await(
+        if (!monitor.await(
                 session.previousAcknowledgedOr(this::isClosing), Math.max(nanos, ACKNOWLEDGEMENT_WAIT.toNanos()))) {
             return null;
         }
-        while (gate.await(() -> isClosing || mayReceive(), deadline - System.nanoTime()) && !isClosing) {
-            Delivery delivery = inbox.next(() ->
+        while (monitor.await(() -> isClosing || mayReceive(), deadline - System.nanoTime()) && !isClosing) {
+            Delivery delivery = reader.next(() ->
                     source.receiver().poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
             if (delivery == null && Thread.interrupted()) {
                 throw new InterruptedException();
@@ -183,25 +185,25 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
             if (delivery == null || mayReceive()) {
                 return delivery;
             }
-            giveBack(delivery);
+            returnToBroker(delivery);
         }
         return null;
     }
 
     /** A listener keeps the full services of its connection while {@code stop} or {@code close} waits for it. */
     private boolean mayReceive() {
-        return gate.isStarted() || Consumers.isListenerOf(session.scope);
+        return monitor.isStarted() || Consumers.isListenerOf(session.scope);
     }
 
     /** Passes one message to the listener, and returns false if there is none. Runs on the listener thread. */
     boolean tryDispatch() {
         MessageListener current = listener;
-        if (current == null || !gate.tryEnterListener(this)) {
+        if (current == null || !monitor.tryEnterListener(this)) {
             return false;
         }
         Delivery delivery = null;
         try {
-            delivery = inbox.next(source.receiver()::pollBuffered);
+            delivery = reader.next(source.receiver()::pollBuffered);
             if (delivery != null) {
                 acknowledgements.delivering(source.receiver(), delivery.leased());
                 acknowledgements.delivered(tryCall(current, delivery));
@@ -210,12 +212,12 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
         } catch (MqException | java.lang.IllegalStateException e) {
             // Without a message, the receiver has stopped, which its source has reported.
             if (delivery != null) {
-                inbox.putBack(delivery);
+                returnToBroker(delivery);
                 session.scope.report(e);
             }
             return false;
         } finally {
-            gate.exitListener();
+            monitor.exitListener();
         }
     }
 
@@ -234,7 +236,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
         MessageListener previous = getMessageListener();
         listener = next;
         if (next != null) {
-            source.receiver().onAvailable(Runnable::run, gate::signal);
+            source.receiver().onAvailable(Runnable::run, monitor::signal);
             session.startListening();
         } else if (previous != null) {
             releasePrefetched();
@@ -282,18 +284,18 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
     }
 
     void releasePrefetched() {
-        inbox.releaseAll();
+        reader.releaseAll();
     }
 
     /** Wakes a blocked receive call, and waits for it or for a running listener. */
     void endDeliveries() {
         if (!isClosing) {
             isClosing = true;
-            gate.signal();
+            monitor.signal();
             source.receiver().close();
         }
         if (!session.isListenerThread()) {
-            gate.awaitIdle(this);
+            monitor.awaitIdle(this);
         }
     }
 
@@ -301,7 +303,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Consume
     public void close() {
         endDeliveries();
         isClosed = true;
-        inbox.releaseAll();
+        reader.releaseAll();
         source.close();
         var unused = source.receiver().ended().whenComplete((nothing, failure) -> session.remove(this));
     }

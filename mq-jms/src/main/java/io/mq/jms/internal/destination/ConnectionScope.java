@@ -33,7 +33,7 @@ public final class ConnectionScope {
 
     private final Options options;
     private final SharedClient shared;
-    private final Resolver resolver;
+    private final DestinationResolver resolver;
     private final Sources sources;
     private final MessageDecoder decoder;
     private final ExceptionListener failures;
@@ -56,7 +56,7 @@ public final class ConnectionScope {
         this.options = options;
         this.failures = failures;
         shared = SharedClient.acquire(options);
-        resolver = new Resolver(shared, options);
+        resolver = new DestinationResolver(shared, options);
         sources = new Sources(this);
         decoder = new MessageDecoder(allowList, sources);
     }
@@ -69,7 +69,7 @@ public final class ConnectionScope {
         return shared;
     }
 
-    public Resolver resolver() {
+    public DestinationResolver resolver() {
         return resolver;
     }
 

@@ -155,7 +155,7 @@ public final class Sources implements TemporaryOwner {
         if (claim != null) {
             config.consumerId(claim.newConsumerId());
         }
-        return JmsErrors.call(() -> scope.shared().client().receiver(config.build()));
+        return JmsErrors.call(() -> scope.shared().openReceiver(config.build()));
     }
 
     /** Returns the selector in the form that makes the broker apply the specification's rules for types. */

@@ -85,12 +85,15 @@ public class MqSession extends SessionFactories implements SessionExtras {
             // The cause may be a deleted destination, which the next attempt should create again.
             scope.shared().known().clear();
             throw JmsErrors.ofCommit(e);
+        } finally {
+            consumers.resumeListeners();
         }
     }
 
     @Override
     public void rollback() throws JMSException {
         takeLocal("roll back its own session").ifPresent(Transaction::rollback);
+        consumers.resumeListeners();
     }
 
     @Override
@@ -101,7 +104,7 @@ public class MqSession extends SessionFactories implements SessionExtras {
     @Override
     public void recover() throws JMSException {
         requireOpen();
-        if (transaction().isPresent()) {
+        if (JmsErrors.call(this::transaction).isPresent()) {
             throw new IllegalStateException("a transacted session cannot recover; roll it back instead");
         }
         acknowledgements.recover();

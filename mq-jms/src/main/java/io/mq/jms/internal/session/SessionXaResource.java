@@ -20,6 +20,14 @@ final class SessionXaResource implements XAResource {
     private final Options options;
     private final MqXaResource resource;
 
+    /** The latest association, or null. */
+    private volatile Association association;
+
+    /** The thread whose branch another thread has rolled back, until the next branch starts. Otherwise null. */
+    private volatile Thread timedOut;
+
+    private record Association(String branch, Thread thread) {}
+
     private interface Call<T> {
         T apply(XAResource resource) throws XAException;
     }
@@ -30,18 +38,37 @@ final class SessionXaResource implements XAResource {
         resource = shared.client().xaResource();
     }
 
+    /**
+     * Returns the current branch. After a timeout, Narayana ends the branch from its own thread while the application
+     * still runs. The application's further work must then fail, instead of taking effect outside the transaction.
+     */
     Optional<Transaction> transaction() {
-        return resource.transaction();
+        Optional<Transaction> current = resource.transaction();
+        if (timedOut == Thread.currentThread()) {
+            throw new IllegalStateException(
+                    "the transaction manager has rolled back the transaction, probably after a timeout; begin a new one, or create a new session");
+        }
+        return current;
     }
 
     @Override
     public void start(Xid xid, int flags) throws XAException {
         resource.start(xid, flags);
+        association = new Association(key(xid), Thread.currentThread());
+        timedOut = null;
         shared.retainFor(key(xid));
     }
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
+        Association latest = association;
+        if (flags == TMFAIL
+                && xid != null
+                && latest != null
+                && latest.thread != Thread.currentThread()
+                && latest.branch.equals(key(xid))) {
+            timedOut = latest.thread;
+        }
         resource.end(xid, flags);
     }
 

@@ -11,7 +11,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 
 /** Maps destinations to the broker's topics, and creates them on first use. Thread-safe. */
-public final class Resolver {
+public final class DestinationResolver {
     /** An operation that changes nothing if its topic is missing. */
     public interface Use<T> {
         T apply(String topic) throws JMSException;
@@ -20,7 +20,7 @@ public final class Resolver {
     private final SharedClient shared;
     private final Options options;
 
-    Resolver(SharedClient shared, Options options) {
+    DestinationResolver(SharedClient shared, Options options) {
         this.shared = shared;
         this.options = options;
     }

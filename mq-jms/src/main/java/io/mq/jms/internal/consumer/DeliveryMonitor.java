@@ -6,11 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Admits a session's deliveries while its connection is started, and lets {@code stop} and {@code close} wait for those
- * in progress. Thread-safe. The client's event loop calls {@link #signal}, so nothing may block while it holds the lock.
+ * The monitor on which a session's threads wait: receive calls and the listener thread for the connection to start,
+ * and {@code stop} and {@code close} for the deliveries in progress.
+ *
+ * <p>Thread-safe. The client's event loop calls {@link #signal}, so nothing may block while it holds the lock.
  */
-final class Gate {
+final class DeliveryMonitor {
     private volatile boolean isStarted;
+
+    /** Counts the signals, so that a thread notices one that came before it began to wait. */
     private volatile long signals;
 
     /** The consumers that are in a receive call. */

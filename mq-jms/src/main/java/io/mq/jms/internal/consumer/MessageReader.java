@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** Takes a consumer's messages from its receiver, decodes them, and skips those that have expired. */
-final class Inbox {
+final class MessageReader {
     /** A message with its lease. */
     record Delivery(LeasedMessage leased, MqMessage message) {}
 
@@ -31,7 +31,7 @@ final class Inbox {
 
     private final AtomicReference<LeasedMessage> putBack = new AtomicReference<>();
 
-    Inbox(Source source, MessageDecoder decoder, Acknowledger acknowledger) {
+    MessageReader(Source source, MessageDecoder decoder, Acknowledger acknowledger) {
         this.source = source;
         this.decoder = decoder;
         this.acknowledger = acknowledger;
@@ -76,8 +76,9 @@ final class Inbox {
 
     /** Returns all undelivered messages to the broker. */
     void releaseAll() {
-        source.receiver().releasePrefetched();
+        // In this order, the receiver waits for both releases before it fetches again.
         release(putBack.getAndSet(null));
+        source.receiver().releasePrefetched();
     }
 
     private void release(LeasedMessage leased) {

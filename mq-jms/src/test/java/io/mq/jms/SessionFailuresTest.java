@@ -1,0 +1,180 @@
+package io.mq.jms;
+
+import static javax.transaction.xa.XAResource.TMFAIL;
+import static javax.transaction.xa.XAResource.TMJOIN;
+import static javax.transaction.xa.XAResource.TMNOFLAGS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.client.RealBroker;
+import io.mq.client.internal.transaction.BranchId;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.XAJMSContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How sessions behave after timeouts, outages and limits, against a broker in this process. */
+@Timeout(90)
+class SessionFailuresTest {
+    private static final Queue ORDERS = new MqQueue("orders");
+    private static final Xid BRANCH = new BranchId(1, "01", "01");
+
+    private RealBroker broker;
+    private MqXAConnectionFactory factory;
+    private JMSContext plain;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new RealBroker(directory);
+        broker.start();
+        factory = new MqXAConnectionFactory(
+                "127.0.0.1:" + broker.port() + "?idleTimeoutMillis=0&transactionBytesMax=1024");
+        plain = factory.createContext();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        plain.close();
+        broker.stop();
+    }
+
+    @Test
+    void workAfterATransactionManagersTimeoutDoesNotEscapeTheTransaction() throws Exception {
+        plain.createProducer().send(ORDERS, "a");
+        try (XAJMSContext context = factory.createXAContext()) {
+            XAResource resource = context.getXAResource();
+            JMSConsumer consumer = context.createConsumer(ORDERS);
+            resource.start(BRANCH, TMNOFLAGS);
+            FutureTask<Void> timeout = new FutureTask<>(() -> {
+                resource.end(BRANCH, TMFAIL);
+                resource.rollback(BRANCH);
+                return null;
+            });
+            new Thread(timeout).start();
+            timeout.get();
+
+            assertThatThrownBy(consumer::receive).hasMessageContaining("rolled back");
+            assertThatThrownBy(() -> context.createProducer().send(ORDERS, "b")).hasMessageContaining("rolled back");
+
+            resource.start(BRANCH, TMNOFLAGS);
+            resource.end(BRANCH, TMFAIL);
+            resource.rollback(BRANCH);
+            assertThat(remaining(consumer)).containsExactly("a");
+        }
+    }
+
+    @Test
+    void messageThatAFailedBranchRefusesIsDeliveredOnce() throws Exception {
+        plain.createProducer().send(ORDERS, "a");
+        try (XAJMSContext context = factory.createXAContext();
+                XAJMSContext joined = factory.createXAContext()) {
+            JMSConsumer consumer = context.createConsumer(ORDERS);
+            context.getXAResource().start(BRANCH, TMNOFLAGS);
+            joined.getXAResource().start(BRANCH, TMJOIN);
+            joined.getXAResource().end(BRANCH, TMFAIL);
+
+            assertThatThrownBy(consumer::receive).hasMessageContaining("rolled back");
+            context.getXAResource().end(BRANCH, TMFAIL);
+            context.getXAResource().rollback(BRANCH);
+
+            assertThat(remaining(consumer)).containsExactly("a");
+        }
+    }
+
+    @Test
+    void rollbackOfAFullTransactionKeepsTheOrder() {
+        sendNumbers();
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = context.createConsumer(ORDERS);
+            assertThatThrownBy(() -> remaining(consumer)).hasMessageContaining("TRANSACTION_TOO_LARGE");
+
+            context.rollback();
+
+            assertThat(consumer.receiveBody(String.class)).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void listenerResumesAfterItsFullTransactionIsCommitted() throws Exception {
+        sendNumbers();
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            CompletableFuture<JMSException> full = new CompletableFuture<>();
+            CompletableFuture<Message> resumed = new CompletableFuture<>();
+            context.setExceptionListener(full::complete);
+            context.createConsumer(ORDERS).setMessageListener(message -> {
+                if (full.isDone()) {
+                    resumed.complete(message);
+                }
+            });
+            full.get();
+
+            context.commit();
+
+            assertThat(resumed.get().getJMSRedelivered()).isFalse();
+        }
+    }
+
+    @Test
+    void repeatedAcknowledgeDoesNotHideAnUnconfirmedOne() throws IOException {
+        plain.createProducer().send(ORDERS, "a");
+        try (JMSContext context = factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE)) {
+            context.createConsumer(ORDERS).receive();
+            broker.stop();
+            try {
+                for (int attempt = 0; attempt < 2; attempt++) {
+                    Thread.currentThread().interrupt();
+                    assertThatThrownBy(context::acknowledge).isInstanceOf(JMSRuntimeException.class);
+                }
+            } finally {
+                Thread.interrupted();
+                broker.start();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void moreConsumersThanASocketHasStreamsLeaveRoomForCommits() {
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            for (int i = 0; i < 1000; i++) {
+                context.createConsumer(new MqQueue("idle" + i % 10));
+            }
+            plain.createProducer().send(ORDERS, "a");
+            context.createConsumer(ORDERS).receive();
+            context.commit();
+        }
+
+        assertThat(remaining(plain.createConsumer(ORDERS))).isEmpty();
+    }
+
+    /** Sends more messages than one transaction can acknowledge. */
+    private void sendNumbers() {
+        for (int i = 0; i < 80; i++) {
+            plain.createProducer().send(ORDERS, String.valueOf(i));
+        }
+    }
+
+    private static List<String> remaining(JMSConsumer consumer) {
+        return Stream.generate(() -> consumer.receiveBodyNoWait(String.class))
+                .takeWhile(Objects::nonNull)
+                .toList();
+    }
+}
