@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -112,5 +116,34 @@ class DeleteSettledTest extends QueueFixture {
         redrive(RedriveRequest.Action.START);
         assertThat(await().until(() -> texts(receive(1)), found -> !found.isEmpty()))
                 .containsExactly("poison");
+    }
+
+    @Test
+    void originalOfAnEditedDeadMessageDoesNotHoldTheStart() {
+        deleteSettled(TOPIC, true);
+        publish(Records.record("poison"));
+        settle(receive(1), Action.PARK);
+        MessagePlace place = new MessagePlace(0, 0);
+        queues().operations()
+                .edit(TOPIC, GROUP, place, Optional.empty(), List.of(), Set.of())
+                .join();
+        queues().operations().free(TOPIC, GROUP, List.of(place)).join();
+        settle(receive(1), Action.REJECT);
+
+        await().until(() -> logStart(TOPIC) == 1);
+        assertThat(statistics().count(DeliveryState.DEAD)).isOne();
+    }
+
+    @Test
+    void scheduledMessageOutlastsTheDeletionOfLaterOnes() {
+        deleteSettled(TOPIC, true);
+        publish(new Due.After(Duration.ofHours(1)), List.of(Records.record("scheduled")));
+        publishKilobytes(1);
+        settle(receive(1), Action.ACK);
+        assertStartSettlesAt(1);
+
+        fixture.passTime(Duration.ofHours(1));
+        assertThat(await().until(() -> texts(receive(1)), found -> !found.isEmpty()))
+                .containsExactly("scheduled");
     }
 }

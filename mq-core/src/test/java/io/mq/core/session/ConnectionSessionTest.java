@@ -151,7 +151,8 @@ class ConnectionSessionTest extends SessionFixture {
         assertRefused(Reason.SUBSCRIPTION_IN_USE, () -> temporaryQueue().join());
         assertRefused(
                 Reason.SUBSCRIPTION_IN_USE,
-                () -> acquire(ann, Kind.SHARED_SUBSCRIPTION, "news", "news", "").join());
+                () -> acquire(ann, Kind.SHARED_SUBSCRIPTION, "news", "payroll", "")
+                        .join());
         assertRefused(
                 Reason.SUBSCRIPTION_IN_USE,
                 () -> acquire(ann, Kind.DURABLE_SUBSCRIPTION, "news", "payroll", "")

@@ -7,6 +7,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.ReleaseClaimCommand;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.Bounds;
@@ -63,8 +64,7 @@ public final class ClaimOperations {
         Claim claim = request.claim();
         return inTurn(
                 claim.key(),
-                () -> makeWay(requester, request)
-                        .thenCompose(free -> journal.submit(new PutClaimCommand(claim)))
+                () -> store(requester, request)
                         .thenCompose(isNew -> done().thenComposeAsync(
                                         stored -> destinations.create(requester, request), executor)
                                 .exceptionallyCompose(failure -> (isNew ? releaseNow(claim) : done())
@@ -72,8 +72,23 @@ public final class ClaimOperations {
                                         .thenCompose(released -> CompletableFuture.failedFuture(failure)))));
     }
 
+    /** Returns whether the claim is new. */
+    private CompletableFuture<Boolean> store(Requester requester, ClaimRequest request) {
+        String key = request.claim().key();
+        return done().thenCompose(ready -> resolveConflicts(requester, request))
+                .thenCompose(free -> journal.submit(new PutClaimCommand(request.claim())))
+                .exceptionallyCompose(failure -> {
+                    // A connection ends without waiting for its turn, so it may just have released the last claim.
+                    boolean isBeingDeleted = Failures.hasReason(failure, Reason.SUBSCRIPTION_IN_USE)
+                            && records.findAny(key).filter(this::isLeftover).isPresent();
+                    return isBeingDeleted
+                            ? removeLeftover(key).thenComposeAsync(removed -> store(requester, request), executor)
+                            : CompletableFuture.failedFuture(failure);
+                });
+    }
+
     /** Checks the request against what exists, and deletes a durable subscription that it replaces. */
-    private CompletableFuture<Void> makeWay(Requester requester, ClaimRequest request) {
+    private CompletableFuture<Void> resolveConflicts(Requester requester, ClaimRequest request) {
         Claim claim = request.claim();
         records.requireRecord(claim.connection(), requester.user());
         if (claim.kind() == Claim.Kind.CLIENT_ID) {
@@ -95,7 +110,7 @@ public final class ClaimOperations {
             }
             return done();
         }
-        if (differs && (present.get().isHeld() || present.get().kind() != claim.kind())) {
+        if (differs && (present.get().state() != State.INACTIVE || present.get().kind() != claim.kind())) {
             throw ConnectionRecords.inUse(present.get());
         }
         return differs ? unsubscribeNow(requester, claim.name()) : done();
@@ -103,6 +118,12 @@ public final class ClaimOperations {
 
     private void requireSubscribable(ClaimRequest request) {
         GroupConfigurer.requireDeadLetterName(shards.state().requireTopic(request.topic()));
+        if (request.claim().name().equals(request.topic())) {
+            throw BrokerException.of(
+                    Reason.SUBSCRIPTION_IN_USE,
+                    "group '%s' is reserved for the queue of that name; give the subscription another name than its topic"
+                            .formatted(request.topic()));
+        }
         ownership.requireSubscriber(request.topic(), request.claim().connection());
         if (request.claim().kind().isDurable() && Claim.isTemporaryName(request.topic())) {
             throw Bounds.invalid("topic", "is temporary, so a subscription to it cannot be durable");
@@ -145,13 +166,20 @@ public final class ClaimOperations {
         return records.findRecord(connection).map(Claim::name).equals(Optional.of(user));
     }
 
-    /** Deletes a durable subscription that has no claim. */
+    /** Deletes a durable subscription that no connection holds. */
     public CompletableFuture<Void> unsubscribe(Requester requester, String group) {
         Names.requireValid("consumer_group", group, Names.CHARS_MAX);
         return inTurn(group, () -> unsubscribeNow(requester, group));
     }
 
     private CompletableFuture<Void> unsubscribeNow(Requester requester, String group) {
+        if (records.findAny(group).isEmpty()) {
+            throw BrokerException.of(
+                    Reason.GROUP_NOT_FOUND,
+                    "there is no durable subscription '%s'; to delete another kind of group, use DeleteConsumerGroup"
+                            .formatted(group),
+                    Map.of("consumer_group", group));
+        }
         Claim deletion = new Claim(random.nextLong(), 0, Claim.Kind.DURABLE_SUBSCRIPTION, group, State.DELETING, 0);
         return requester.deleteGroup(group, () -> {
             destinations.requireDeletable(group);
@@ -172,6 +200,7 @@ public final class ClaimOperations {
         return CompletableFuture.allOf(removals);
     }
 
+    /** Returns whether the claim awaits a deletion, or belongs to a durable subscription whose group was deleted. */
     private boolean isLeftover(Claim claim) {
         return claim.state() == State.DELETING
                 || (claim.state() == State.INACTIVE && !shards.state().hasGroup(claim.name()));

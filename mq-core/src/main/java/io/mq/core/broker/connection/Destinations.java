@@ -20,6 +20,7 @@ import io.mq.core.message.Lifetime;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.ConnectionRecords;
 import io.mq.core.state.StateView;
 import java.time.Instant;
 import java.util.List;
@@ -80,9 +81,22 @@ public final class Destinations {
             return done();
         }
         return shards.caughtUp()
+                .thenRun(() -> {
+                    if (needsGroup) {
+                        requireUnclaimed(name);
+                    }
+                })
                 .thenCompose(upToDate -> mayCreate && !isTemporary ? createTopic(requester, name, needsGroup) : done())
                 .thenApply(created -> state.requireTopic("name", name))
                 .thenCompose(topic -> needsGroup ? completeQueue(requester, topic, queue.get()) : done());
+    }
+
+    /** A subscription's group would filter the queue's messages, and be deleted with the subscription. */
+    private void requireUnclaimed(String group) {
+        Optional<Claim> claim = shards.catalog().state().connections().findAny(group);
+        if (claim.isPresent()) {
+            throw ConnectionRecords.inUse(claim.get());
+        }
     }
 
     /** A producer who may not create the group can do without it, if the topic keeps its messages for the group. */
@@ -115,8 +129,10 @@ public final class Destinations {
         // With keep_unsettled, a queue keeps its messages even while its group is missing.
         Lifetime lifetime = new Lifetime(
                 Optional.empty(), isQueue ? Optional.of(true) : Optional.empty(), Optional.empty(), Optional.of(true));
+        // Dead letters must stay for a redrive, whether or not anyone reads their topic.
+        boolean hasDeadLetters = name.endsWith(Names.DEAD_LETTER_SUFFIX);
         return requester
-                .createTopic(name, TopicConfig.DEFAULTS.withLifetime(lifetime))
+                .createTopic(name, hasDeadLetters ? TopicConfig.DEFAULTS : TopicConfig.DEFAULTS.withLifetime(lifetime))
                 .thenCompose(created -> caughtUpIfSharded());
     }
 

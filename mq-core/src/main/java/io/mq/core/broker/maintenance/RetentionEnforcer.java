@@ -137,10 +137,15 @@ final class RetentionEnforcer {
         }
     }
 
-    private static void deleteSettled(Shard shard, PartitionId id, SegmentLog log, long settled) {
-        if (settled > log.start()
-                && shard.state().backlogs().using(id).stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
+    private void deleteSettled(Shard shard, PartitionId id, SegmentLog log, long settled) {
+        if (settled <= log.start()) {
+            return;
+        }
+        List<Backlog> users = shard.state().backlogs().using(id);
+        if (users.stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
             submit(shard, id, new DeleteSettledCommand(id, settled));
+            // A record that is still needed, such as an edited dead message's original, must not keep all later ones.
+            queues.copyBeforeRetention(id, settled, users, () -> {});
         }
     }
 
