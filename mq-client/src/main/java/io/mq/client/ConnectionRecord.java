@@ -145,7 +145,7 @@ public final class ConnectionRecord implements AutoCloseable {
 
     void release(long claim) {
         if (!stream.ended().isDone()) {
-            Waiting.on(startRelease(claim), connection.deadline(), "release a claim");
+            Waiting.uninterruptibly(startRelease(claim), connection.deadline(), "release a claim");
         }
     }
 
@@ -171,10 +171,11 @@ public final class ConnectionRecord implements AutoCloseable {
         }
         stream.stop();
         try {
-            IdempotentCall.await(
+            var call = IdempotentCall.start(
                     connection,
                     MessageQueueServiceGrpc.getCloseConnectionMethod(),
                     CloseConnectionRequest.newBuilder().setConnectionId(id).build());
+            Waiting.uninterruptibly(call, connection.deadline().multipliedBy(2), "close a connection record");
         } catch (MqException e) {
             System.getLogger(MqClient.class.getName())
                     .log(Level.WARNING, "A connection record was not closed, and will expire: {0}", e.getMessage());

@@ -1,5 +1,6 @@
 package io.mq.client;
 
+import io.mq.core.access.Caller;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -61,6 +62,26 @@ public final class RealBroker {
 
     public int port() {
         return port;
+    }
+
+    /** Returns the number of client ids, temporary destinations and subscriptions that connections hold. */
+    public long claims() {
+        return broker.connections()
+                .all()
+                .filter(claim -> !claim.name().isEmpty())
+                .count();
+    }
+
+    /** Removes the connection records, as if their clients had been away too long, and restarts. */
+    public void loseConnectionRecords() throws IOException {
+        for (var claim : broker.connections().all().toList()) {
+            broker.connections()
+                    .claims()
+                    .close(Caller.UNKNOWN.name(), claim.connection())
+                    .join();
+        }
+        stop();
+        start();
     }
 
     Broker core() {

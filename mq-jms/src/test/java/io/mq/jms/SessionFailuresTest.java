@@ -150,6 +150,18 @@ class SessionFailuresTest {
         }
     }
 
+    /** Spring interrupts a receive call when it shuts down, and then closes on that thread. */
+    @Test
+    void interruptedThreadReleasesItsSubscriptionBeforeCloseReturns() {
+        for (int i = 0; i < 10; i++) {
+            JMSConsumer consumer = plain.createConsumer(new MqTopic("prices"));
+            Thread.currentThread().interrupt();
+            consumer.close();
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(broker.claims()).isZero();
+        }
+    }
+
     @Test
     @Tag("slow")
     void moreConsumersThanASocketHasStreamsLeaveRoomForCommits() {

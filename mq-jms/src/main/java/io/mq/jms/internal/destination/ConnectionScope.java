@@ -124,6 +124,10 @@ public final class ConnectionScope {
         return record;
     }
 
+    public boolean isLost() {
+        return loss != null;
+    }
+
     /** Fails once the broker has dropped the connection's claims, so that pools replace the connection. */
     public void requireIntact() throws JMSException {
         if (loss != null) {

@@ -102,6 +102,11 @@ public class MqSession extends SessionFactories implements SessionExtras {
     }
 
     @Override
+    public boolean isReusable() {
+        return !isClosed && !scope.isLost();
+    }
+
+    @Override
     public void recover() throws JMSException {
         requireOpen();
         if (JmsErrors.call(this::transaction).isPresent()) {

@@ -27,6 +27,11 @@ public final class MqXaSession extends MqSession implements XAQueueSession, XATo
     }
 
     @Override
+    public boolean isReusable() {
+        return super.isReusable() && !resource.hasTimedOut();
+    }
+
+    @Override
     public XAResource getXAResource() {
         return resource;
     }

@@ -51,6 +51,10 @@ final class SessionXaResource implements XAResource {
         return current;
     }
 
+    boolean hasTimedOut() {
+        return timedOut != null;
+    }
+
     @Override
     public void start(Xid xid, int flags) throws XAException {
         resource.start(xid, flags);

@@ -6,4 +6,7 @@ import jakarta.jms.JMSException;
 public interface SessionExtras {
     /** Acknowledges all messages that the session has delivered. Has an effect only with {@code CLIENT_ACKNOWLEDGE}. */
     void acknowledge() throws JMSException;
+
+    /** Returns false if a pool should discard the session, because its connection is lost or its branch timed out. */
+    boolean isReusable();
 }
