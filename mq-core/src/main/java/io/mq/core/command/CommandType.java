@@ -100,7 +100,9 @@ public enum CommandType {
     ALTER_TOPIC_WITH_DELETE_SETTLED(
             110, FeatureLevels.RELEASE_0_4, AlterTopicCommand.class, AlterTopicCommand::readWithDeleteSettled),
     PUT_TOPIC_WITH_DELETE_SETTLED(
-            111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled);
+            111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled),
+    DELETE_FENCED_GROUP(
+            112, FeatureLevels.RELEASE_0_4, DeleteFencedGroupCommand.class, packed(DeleteFencedGroupCommand::unpack));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

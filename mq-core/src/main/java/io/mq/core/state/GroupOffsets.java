@@ -216,7 +216,7 @@ public final class GroupOffsets implements StatePart {
         return sought;
     }
 
-    private Boolean delete(DeleteGroupCommand command) {
+    Boolean delete(DeleteGroupCommand command) {
         records.delete(command.group());
         transactions.dropConsumption(command.group(), partition -> true);
         Map<PartitionId, GroupOffset> removed = byGroup.remove(command.group());

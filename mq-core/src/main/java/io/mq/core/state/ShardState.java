@@ -36,6 +36,7 @@ public final class ShardState implements StateMachine {
     private final ProducerStates producers;
     private final Logs logs;
     private final GroupOffsets offsets;
+    private final GroupFences groupFences;
     private final GroupRecords groups = new GroupRecords();
     private final FeatureLevel level = new FeatureLevel();
     private final AppliedChecksum checksum = new AppliedChecksum(level);
@@ -64,6 +65,7 @@ public final class ShardState implements StateMachine {
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
+        groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
         logs.usedBy(backlogs);
@@ -87,6 +89,7 @@ public final class ShardState implements StateMachine {
                 keys,
                 groups,
                 connections,
+                groupFences,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
@@ -210,6 +213,10 @@ public final class ShardState implements StateMachine {
 
     public RetentionHoldState retentionHold() {
         return retentionHold;
+    }
+
+    public GroupFences groupFences() {
+        return groupFences;
     }
 
     public ConnectionRecords connections() {

@@ -21,6 +21,7 @@ public final class ConnectionCommandMix {
                         1 + random.nextInt(6),
                         List.of(Claim.State.values()).get(random.nextInt(4) % 3),
                         random.nextInt(9)),
+                new DeleteFencedGroupCommand(claim.name(), random.nextInt(3)),
                 new DeleteSettledCommand(partition, random.nextInt(60)));
     }
 }

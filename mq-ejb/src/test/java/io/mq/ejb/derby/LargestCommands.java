@@ -33,6 +33,7 @@ import io.mq.core.command.CreateTopicCommand;
 import io.mq.core.command.CutCommand;
 import io.mq.core.command.DecideCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteFencedGroupCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.DeleteSettledCommand;
@@ -301,6 +302,7 @@ final class LargestCommands {
                 new PutGroupRecordCommand(new GroupRecord(deleted, GroupRecord.Kind.LOG, NOW)),
                 new CommitOffsetCommand(deleted, PARTITION, 2, "", NOW),
                 new DeleteGroupCommand(deleted),
+                new DeleteFencedGroupCommand(deleted, 0),
                 new DeleteGroupRecordCommand(deleted, NOW));
     }
 

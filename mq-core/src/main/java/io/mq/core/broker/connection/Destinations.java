@@ -1,14 +1,10 @@
 package io.mq.core.broker.connection;
 
-import io.mq.core.access.AccessEntry;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
-import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.DeleteAccessEntryCommand;
-import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Failures;
@@ -188,7 +184,7 @@ public final class Destinations {
         return (claim.kind().hasTopic()
                         ? deleteTopic(name).thenCompose(deleted -> deleteTopic(name + Names.DEAD_LETTER_SUFFIX))
                         : done())
-                .thenCompose(deleted -> claim.kind().hasGroup() ? deleteGroup(name) : done());
+                .thenCompose(deleted -> claim.kind().hasGroup() ? new GroupDeletion(shards, claim).run() : done());
     }
 
     private CompletableFuture<Void> deleteTopic(String name) {
@@ -217,23 +213,6 @@ public final class Destinations {
                         .map(known -> new ExpireProducersCommand(
                                 List.of(producer), Instant.ofEpochMilli(known.lastUsedMillis() + 1)))
                         .map(shard.journal()::submit));
-    }
-
-    private CompletableFuture<Void> deleteGroup(String group) {
-        Shard catalog = shards.catalog();
-        // Delete the settings first. While they exist, the group's coordinator restores offsets that are missing.
-        return catalog.journal()
-                .submit(new DeleteGroupCommand(group))
-                .thenCompose(deleted -> CompletableFuture.allOf(shards.others().stream()
-                        .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
-                        .toArray(CompletableFuture[]::new)))
-                .thenCompose(deleted ->
-                        catalog.state().access().policy().filterScope(group).isPresent()
-                                ? catalog.journal()
-                                        .submit(new DeleteAccessEntryCommand(
-                                                new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, group)))
-                                : CompletableFuture.completedFuture(false))
-                .thenCompose(deleted -> caughtUpIfSharded());
     }
 
     static CompletableFuture<Void> done() {

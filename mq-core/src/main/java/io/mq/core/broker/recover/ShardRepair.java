@@ -8,6 +8,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.ConfigureGroupCommand;
 import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteFencedGroupCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.PlacedAppendCommand;
@@ -67,6 +68,7 @@ final class ShardRepair {
             PutGroupRecordCommand.class,
             DeleteGroupRecordCommand.class,
             DeleteGroupCommand.class,
+            DeleteFencedGroupCommand.class,
             SeekCommand.class,
             UseMasterKeyCommand.class,
             RaiseLevelCommand.class);

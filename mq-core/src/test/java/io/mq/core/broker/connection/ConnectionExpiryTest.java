@@ -35,6 +35,7 @@ class ConnectionExpiryTest {
     private final KnownLeadership leadership = new KnownLeadership();
     private BrokerFixture fixture;
     private Connections connections;
+    private ConnectionSession session;
     private long epoch;
 
     @BeforeEach
@@ -46,7 +47,7 @@ class ConnectionExpiryTest {
                 .set("mq.connections.timeout", "1h");
         Broker broker = fixture.start();
         connections = broker.connections();
-        ConnectionSession session = new Sessions(
+        session = new Sessions(
                         broker,
                         new SessionConfig(SignIn.OFF, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
                         chain -> false,
@@ -146,5 +147,35 @@ class ConnectionExpiryTest {
                 .hasMessageContaining("test");
         connections = fixture.restart().connections();
         assertGoneAfter(1);
+    }
+
+    private Claim subscribe(long id, String group) {
+        return session.acquire(ClaimRequest.of(1, id, Claim.Kind.SHARED_SUBSCRIPTION, group, "news", "", 0))
+                .join();
+    }
+
+    @Test
+    void lateDeletionByAFormerLeaderSparesTheRecreatedSubscription() {
+        fixture.create("news", 1);
+        Claim first = subscribe(3, "s");
+        session.release(1, first.id()).join();
+        subscribe(4, "s");
+
+        assertThatThrownBy(connections.destinations().delete(first.with(Claim.State.DELETING))::join)
+                .hasMessageContaining("another leader");
+        assertThat(fixture.broker().groups().describe("s").topics()).containsExactly("news");
+    }
+
+    @Test
+    void subscriptionsThatShareAFenceAreAllDeleted() {
+        fixture.create("news", 1);
+        long id = 3;
+        for (String sameHash : List.of("AaAa", "AaBB", "BBAa", "BBBB")) {
+            subscribe(id++, sameHash);
+        }
+
+        session.close(1).join();
+
+        assertThat(fixture.broker().groups().names()).isEmpty();
     }
 }

@@ -1,0 +1,70 @@
+package io.mq.core.broker.connection;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.DeleteAccessEntryCommand;
+import io.mq.core.command.DeleteFencedGroupCommand;
+import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Claim;
+import io.mq.core.state.ShardState;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes the group of a released claim in all shards. After a pause or an election, another node may finish the
+ * deletion first, and a client may subscribe again under the same name. The new group then stays. Non-blocking.
+ */
+record GroupDeletion(Shards shards, Claim claim) {
+
+    CompletableFuture<Void> run() {
+        // Delete the settings first. While they exist, the group's coordinator restores offsets that are missing.
+        return deleteIn(shards.catalog())
+                .thenCompose(deleted -> CompletableFuture.allOf(
+                        shards.others().stream().map(this::deleteIn).toArray(CompletableFuture[]::new)))
+                .thenCompose(deleted -> deleteFilterScope())
+                .thenCompose(deleted -> shards.caughtUp(shards.others()));
+    }
+
+    private CompletableFuture<Void> deleteIn(Shard shard) {
+        if (Claim.isTemporaryName(claim.name())) {
+            // A random name is not used again, so it needs no fence.
+            return shard.journal().submit(new DeleteGroupCommand(claim.name())).thenAccept(existed -> {});
+        }
+        return shards.caughtUp(List.of(shard))
+                .thenCompose(upToDate -> tryDeleteIn(shard))
+                .thenCompose(isGone -> isGone ? Destinations.done() : deleteIn(shard));
+    }
+
+    /** Reads the fence, then the group, then the claim. If the claim is still there, the fence is that of its group. */
+    private CompletableFuture<Boolean> tryDeleteIn(Shard shard) {
+        String group = claim.name();
+        ShardState state = shard.state();
+        long fence = state.groupFences().of(group);
+        if (!state.offsets().contains(group) && state.groups().find(group).isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return shards.caughtUp(List.of(shards.catalog())).thenCompose(upToDate -> {
+            requireUnfinished();
+            return shard.journal().submit(new DeleteFencedGroupCommand(group, fence));
+        });
+    }
+
+    private CompletableFuture<Boolean> deleteFilterScope() {
+        Shard catalog = shards.catalog();
+        if (catalog.state().access().policy().filterScope(claim.name()).isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        requireUnfinished();
+        return catalog.journal()
+                .submit(new DeleteAccessEntryCommand(new AccessEntry.Key(AccessEntry.Type.FILTER_SCOPE, claim.name())));
+    }
+
+    private void requireUnfinished() {
+        if (!shards.catalog().state().connections().find(claim.id()).equals(Optional.of(claim))) {
+            throw BrokerException.notLeading("another leader has taken over the deletion of this subscription; retry");
+        }
+    }
+}

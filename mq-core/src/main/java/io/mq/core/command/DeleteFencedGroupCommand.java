@@ -1,0 +1,25 @@
+package io.mq.core.command;
+
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+
+/**
+ * Deletes a group in one shard and raises the group's fence there, provided that the fence still has the given value.
+ * A delayed command thus cannot delete a later group of the same name. Returns false if the fence has changed.
+ */
+public record DeleteFencedGroupCommand(String group, long fence) implements PackedCommand<Boolean> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.DELETE_FENCED_GROUP;
+    }
+
+    @Override
+    public void pack(Packer out) {
+        out.add(group).add(fence);
+    }
+
+    static DeleteFencedGroupCommand unpack(Unpacker in) {
+        return new DeleteFencedGroupCommand(in.nextText(), in.nextLong());
+    }
+}
