@@ -29,6 +29,7 @@ class ExamplesIT {
               <modules>
                 <module>java</module>
                 <module>jakarta-ee</module>
+                <module>message-driven-bean</module>
                 <module>spring-boot</module>
                 <module>spring-boot-3</module>
                 <module>spring-jms</module>
@@ -63,6 +64,7 @@ class ExamplesIT {
         shell.export("SHOP_BROKER", "127.0.0.1:" + Ports.free());
         node = shell.start("""
                 exec "$MQ/bin/mq" server --addr $SHOP_BROKER --http-addr 127.0.0.1:%d \\
+                    --deploy "$DIST/mq-ra-$VERSION.rar" --deploy message-driven-bean/target/billing.war \\
                     --deploy jakarta-ee/target/shop.war 2>&1
                 """.formatted(httpPort));
         node.awaitReady();
@@ -168,6 +170,15 @@ class ExamplesIT {
         placeOrder(httpPort, "/shop/orders", "order 1");
 
         assertThat(node.awaitOutput("shipped order 1")).containsPattern("shipped order 1 on .*ManagedExecutorService");
+    }
+
+    @Test
+    void beanStoresOneInvoiceDespiteARollback() throws IOException {
+        placeOrder(httpPort, "/billing/orders", "flaky order");
+
+        assertThat(shell.run("""
+                until curl -fsS http://127.0.0.1:%d/billing/invoices | grep order; do sleep 0.2; done
+                """.formatted(httpPort))).isEqualTo("flaky order, delivery 2\n");
     }
 
     private static void placeOrder(int port, String path, String order) throws IOException {

@@ -11,7 +11,10 @@ import java.util.Set;
 public class CompanyUsers implements IdentityStore {
 
     public CredentialValidationResult validate(UsernamePasswordCredential credential) {
-        return credential.compareTo("carol", "right")
+        if (credential.compareTo("office", "secret")) {
+return new CredentialValidationResult("office", Set.of("admin"));
+}
+return credential.compareTo("carol", "right")
                 ? new CredentialValidationResult("carol", Set.of("viewer"))
                 : CredentialValidationResult.INVALID_RESULT;
     }

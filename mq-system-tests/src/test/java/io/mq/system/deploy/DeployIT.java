@@ -1,10 +1,12 @@
 package io.mq.system.deploy;
 
+import java.nio.file.Files;
 import static io.mq.system.deploy.LaunchedNode.export;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.Gson;
+import io.mq.system.adapter.AdapterContract;
 import io.mq.system.arquillian.TestEar;
 import io.mq.testkit.process.ServerOptions;
 import java.io.File;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two applications beside a broker that requires sign-in through an added identity store. */
+/** Runs applications and the resource adapter beside a broker that requires sign-in through an added identity store. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DeployIT {
 
@@ -65,11 +67,20 @@ class DeployIT {
                         new StringAsset(
                                 "<%@ page contentType='text/plain;charset=UTF-8' %>${pageContext.request.pathInfo}"),
                         "path.jsp");
-        node = LaunchedNode.launch(
+        Path commands = Files.writeString(directory.resolve("commands.txt"), """
+                create-resource-adapter-config --property userName=office:password=secret mq-ra
+                create-connector-connection-pool --raname mq-ra --connectiondefinition jakarta.jms.ConnectionFactory mq
+                create-connector-resource --poolname mq jms/mq
+                ping-connection-pool mq
+                """);
+node = LaunchedNode.launch(
                 ServerOptions.in(directory).with("mq.access.sign-in", "required"),
                 "--deploy=" + export(shop, directory),
                 "--deploy=" + export(pages, directory),
-                "--library=" + export(TestEar.companyUsers(), directory));
+                "--deploy=" + AdapterContract.RAR,
+"--deploy=" + export(AdapterContract.application(), directory),
+"--commands=" + commands,
+"--library=" + export(TestEar.companyUsers(), directory));
         assertThat(node.awaitOutcome()).contains(" is ready after ");
     }
 
@@ -90,6 +101,13 @@ class DeployIT {
     }
 
     @Test
+void resourceAdapterConnectsApplicationsToTheNode() {
+AdapterContract.verify(node.url());
+
+assertThat(node.log().resolveSibling("data/application-transactions")).isDirectoryRecursivelyContaining("glob:**/tx/*");
+}
+
+@Test
     void jspReceivesPathsAsUtf8() throws Exception {
         assertThat(send(to("/site/pages/path/K%C3%B6ln")).body()).isEqualTo("/Köln");
     }

@@ -1,5 +1,7 @@
 package io.mq.system.stock;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,11 @@ import java.util.List;
 final class PayaraMicro extends StockServer {
 
     private final String jar;
+
+/** The file name of each application. */
+private final Map<String, String> files = new HashMap<>();
+
+private String latestFile;
 
     PayaraMicro(Path directory, Path jdk, int version) {
         super(directory, jdk);
@@ -36,28 +43,30 @@ final class PayaraMicro extends StockServer {
     }
 
     @Override
-    void deploy(Path archive) throws IOException {
+    void deploy(String name, Path archive) throws IOException {
+latestFile = name + (archive.toString().endsWith(".rar") ? ".rar" : ".war");
+files.put(name, latestFile);
         // A link appears at once, whereas Payara could see half of a copy.
-        Files.createLink(autodeploy("mq.war"), archive);
+        Files.createLink(autodeploy(latestFile), archive);
     }
 
     @Override
     void awaitDeployment() throws IOException {
-        awaitMarker("deploy");
+        awaitMarker(latestFile, "deploy");
     }
 
     @Override
-    public void undeploy() throws IOException {
-        Files.delete(autodeploy("mq.war"));
-        awaitMarker("undeploy");
+    void undeploy(String name) throws IOException {
+        Files.delete(autodeploy(files.get(name)));
+        awaitMarker(files.get(name), "undeploy");
     }
 
-    private void awaitMarker(String action) throws IOException {
-        Path done = autodeploy("mq.war_" + action + "ed");
-        Path failed = autodeploy("mq.war_" + action + "Failed");
+    private void awaitMarker(String file, String action) throws IOException {
+        Path done = autodeploy(file + "_" + action + "ed");
+        Path failed = autodeploy(file + "_" + action + "Failed");
         await().until(() -> Files.exists(done) || Files.exists(failed));
         if (Files.exists(failed)) {
-            throw new IOException("cannot %s mq.war; see %s".formatted(action, log()));
+            throw new IOException("cannot %s %s; see %s".formatted(action, file, log()));
         }
     }
 

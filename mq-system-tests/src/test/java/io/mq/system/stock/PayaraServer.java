@@ -61,9 +61,9 @@ final class PayaraServer extends StockServer {
     }
 
     @Override
-    void deploy(Path archive) throws IOException {
+    void deploy(String name, Path archive) throws IOException {
         // Without the property, Payara spends a third of the deployment searching mq's libraries for beans.
-        deployment = java(asadmin("deploy", "--name=mq", "--properties=implicitCdiEnabled=false", archive.toString()));
+        deployment = java(asadmin("deploy", "--name=" + name, "--properties=implicitCdiEnabled=" + !name.startsWith("mq"), archive.toString()));
     }
 
     @Override
@@ -72,8 +72,8 @@ final class PayaraServer extends StockServer {
     }
 
     @Override
-    public void undeploy() throws IOException {
-        awaitSuccess(java(asadmin("undeploy", "mq")));
+    void undeploy(String name) throws IOException {
+        awaitSuccess(java(asadmin("undeploy", name)));
     }
 
     private void awaitSuccess(Process asadmin) throws IOException {

@@ -58,19 +58,27 @@ public abstract class StockServer implements AutoCloseable {
     /** Installs the server, and returns the arguments of the {@code java} command that runs it in the foreground. */
     abstract List<String> install(Path postBootCommands) throws IOException;
 
-    /** Starts to deploy mq without waiting, so that several servers can deploy at once. */
-    abstract void deploy(Path archive) throws IOException;
+    /** Starts a deployment without waiting, so that several servers can deploy at once. */
+    abstract void deploy(String name, Path archive) throws IOException;
 
     abstract void awaitDeployment() throws IOException;
 
-    public abstract void undeploy() throws IOException;
+    abstract void undeploy(String name) throws IOException;
+
+public void undeploy() throws IOException {
+undeploy("mq");
+}
 
     public void deploy(Archive<?> archive) throws IOException {
+deploy("mq", archive);
+}
+
+void deploy(String name, Archive<?> archive) throws IOException {
         Path file = directory.resolve(archive.getName());
         if (!Files.exists(file)) {
             archive.as(ZipStoredExporter.class).exportTo(file.toFile());
         }
-        deploy(file);
+        deploy(name, file);
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.mq.system.adapter.AdapterContract;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeCallerRequest;
@@ -320,8 +321,28 @@ class StockServersIT {
         assertThat(changes).isEmpty();
     }
 
-    @Test
-    @Order(Order.DEFAULT + 2)
+    /** The last test also checks that the adapter leaves no thread behind. */
+@ParameterizedTest
+@FieldSource("NODES")
+@Order(Order.DEFAULT + 2)
+void resourceAdapterConnectsApplicationsToTheCluster(StockNode node) throws IOException {
+assumeAvailable(node);
+StockServer server = node.server();
+String url = "%s?caFile=%s&user=%s&password=%s".formatted(node.grpcAddress(), administrator.authorities().orElseThrow(), administrator.user().orElseThrow(), Files.readString(administrator.secret().orElseThrow()).strip());
+server.deploy("mq-ra", AdapterContract.adapterFor(url));
+server.awaitDeployment();
+server.deploy("office", AdapterContract.application());
+server.awaitDeployment();
+try {
+AdapterContract.verify(server.url());
+} finally {
+server.undeploy("office");
+server.undeploy("mq-ra");
+}
+}
+
+@Test
+@Order(Order.DEFAULT + 3)
     @Timeout(value = 2, unit = TimeUnit.HOURS) // The number of redeployments is open, and each wait has its own limit.
     void redeploymentsUnderLoadLoseNothing() throws IOException, InterruptedException {
         try (Traffic traffic = new Traffic(NODES, administrator)) {
@@ -338,7 +359,7 @@ class StockServersIT {
 
     @ParameterizedTest
     @FieldSource("NODES")
-    @Order(Order.DEFAULT + 3)
+    @Order(Order.DEFAULT + 4)
     void undeploymentReleasesPortsThreadsAndClassLoaders(StockNode node) throws IOException {
         assertThat(node.report("threads")).isNotEmpty();
         assertThat(node.report("class-loaders")).isNotEmpty();
