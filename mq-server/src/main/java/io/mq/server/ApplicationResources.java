@@ -1,6 +1,5 @@
 package io.mq.server;
 
-import java.util.Optional;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Prepares what applications need before they start: resource adapters, pools, and recovered XA transactions. */
@@ -22,13 +22,13 @@ final class ApplicationResources {
     private static final String SERVICE = "configs.config.server-config.transaction-service.";
 
     private final ApplicationServer server;
-private final Path domain;
+    private final Path domain;
 
     /** Payara's classes, which the launcher's own class loader does not see. */
     private final ClassLoader payara;
 
     ApplicationResources(ApplicationServer server, Path domain) {
-this.domain = domain;
+        this.domain = domain;
         this.server = server;
         this.payara = server.classLoader();
     }
@@ -102,21 +102,25 @@ this.domain = domain;
     private void runAll(List<List<String>> commands) throws IOException, StartupFailedException {
         for (List<String> command : commands) {
             if (command.get(0).equals("add-library")) {
-requireNoClassOfMq(command);
-}
-server.run(command);
+                requireNoClassOfMq(command);
+            }
+            server.run(command);
         }
     }
 
-/** A server library precedes mq's own, so the running broker would mix the classes of two copies. */
-private void requireNoClassOfMq(List<String> command) throws IOException, StartupFailedException {
-for (String argument : command) {
-Optional<String> shared = argument.endsWith(".jar") ? LightEar.findSharedClass(Path.of(argument), domain) : Optional.empty();
-if (shared.isPresent()) {
-throw new StartupFailedException(StartupFailedException.BAD_OPTION, "add-library %s would replace mq's own %s; run the application on a separate Payara".formatted(argument, shared.get()));
-}
-}
-}
+    /** A server library precedes mq's own, so the running broker would mix the classes of two copies. */
+    private void requireNoClassOfMq(List<String> command) throws IOException, StartupFailedException {
+        for (String argument : command) {
+            Optional<String> shared =
+                    argument.endsWith(".jar") ? LightEar.findSharedClass(Path.of(argument), domain) : Optional.empty();
+            if (shared.isPresent()) {
+                throw new StartupFailedException(
+                        StartupFailedException.BAD_OPTION,
+                        "add-library %s would replace mq's own %s; run the application on a separate Payara"
+                                .formatted(argument, shared.get()));
+            }
+        }
+    }
 
     /** This service recovers when it is created. The command recover-transactions would need a fixed HTTP port. */
     private void recover() throws ReflectiveOperationException {

@@ -1,17 +1,17 @@
 package io.mq.server;
 
-import java.nio.file.DirectoryStream;
-import java.util.Optional;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -106,24 +106,26 @@ final class LightEar {
     }
 
     /** Returns a class file that both the jar and one of mq's libraries contain. */
-static Optional<String> findSharedClass(Path jar, Path domain) throws IOException {
-try (ZipFile other = new ZipFile(jar.toFile());
-DirectoryStream<Path> libraries = Files.newDirectoryStream(domain.resolve(OUTSIDE))) {
-for (Path library : libraries) {
-try (ZipFile own = new ZipFile(library.toFile())) {
-Optional<String> shared = own.stream().map(ZipEntry::getName)
-.filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
-.filter(name -> other.getEntry(name) != null).findFirst();
-if (shared.isPresent()) {
-return shared;
-}
-}
-}
-return Optional.empty();
-}
-}
+    static Optional<String> findSharedClass(Path jar, Path domain) throws IOException {
+        try (ZipFile other = new ZipFile(jar.toFile());
+                DirectoryStream<Path> libraries = Files.newDirectoryStream(domain.resolve(OUTSIDE))) {
+            for (Path library : libraries) {
+                try (ZipFile own = new ZipFile(library.toFile())) {
+                    Optional<String> shared = own.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
+                            .filter(name -> other.getEntry(name) != null)
+                            .findFirst();
+                    if (shared.isPresent()) {
+                        return shared;
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+    }
 
-private static OutputStream create(Path file) throws IOException {
+    private static OutputStream create(Path file) throws IOException {
         return new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW), BUFFER_BYTES);
     }
 

@@ -37,16 +37,18 @@ class LightEarTest {
     }
 
     @Test
-void jarThatWouldReplaceALibraryOfMqIsRecognized(@TempDir Path root) throws IOException {
-byte[] derby = Jars.of(Map.of("derby/Page.class", new byte[0], "module-info.class", new byte[0]));
-byte[] driver = Jars.of(Map.of("other/Driver.class", new byte[0], "module-info.class", new byte[0]));
-LightEar.write(new ByteArrayInputStream(Jars.of(Map.of("lib/derby.jar", derby))), List.of(), root, false);
+    void jarThatWouldReplaceALibraryOfMqIsRecognized(@TempDir Path root) throws IOException {
+        byte[] derby = Jars.of(Map.of("derby/Page.class", new byte[0], "module-info.class", new byte[0]));
+        byte[] driver = Jars.of(Map.of("other/Driver.class", new byte[0], "module-info.class", new byte[0]));
+        LightEar.write(new ByteArrayInputStream(Jars.of(Map.of("lib/derby.jar", derby))), List.of(), root, false);
 
-assertThat(LightEar.findSharedClass(Files.write(root.resolve("a.jar"), derby), root)).contains("derby/Page.class");
-assertThat(LightEar.findSharedClass(Files.write(root.resolve("b.jar"), driver), root)).isEmpty();
-}
+        assertThat(LightEar.findSharedClass(Files.write(root.resolve("a.jar"), derby), root))
+                .contains("derby/Page.class");
+        assertThat(LightEar.findSharedClass(Files.write(root.resolve("b.jar"), driver), root))
+                .isEmpty();
+    }
 
-@Test
+    @Test
     void awsSdkIsUnpackedOnlyForAnS3Store(@TempDir Path with, @TempDir Path without) throws IOException {
         byte[] ear = Jars.of(Map.of("lib/s3.jar", Jars.of(Map.of("s3.txt", CONTENT))));
 

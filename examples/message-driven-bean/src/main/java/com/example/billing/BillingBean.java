@@ -1,22 +1,28 @@
 package com.example.billing;
 
+import jakarta.annotation.Resource;
 import jakarta.ejb.ActivationConfigProperty;
 import jakarta.ejb.EJBException;
-import jakarta.persistence.EntityManager;
+import jakarta.ejb.MessageDriven;
+import jakarta.ejb.MessageDrivenContext;
 import jakarta.jms.JMSDestinationDefinition;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import jakarta.ejb.MessageDriven;
-import jakarta.ejb.MessageDrivenContext;
 import jakarta.jms.MessageListener;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
-import jakarta.annotation.Resource;
 
 /** The container commits the invoice and the order's acknowledgement together. */
-@JMSDestinationDefinition(name = BillingBean.ORDERS, interfaceName = "jakarta.jms.Queue", resourceAdapter = "mq-ra", destinationName = "billing-orders")
-@MessageDriven(activationConfig = {
-    @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
-    @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = BillingBean.ORDERS)})
+@JMSDestinationDefinition(
+        name = BillingBean.ORDERS,
+        interfaceName = "jakarta.jms.Queue",
+        resourceAdapter = "mq-ra",
+        destinationName = "billing-orders")
+@MessageDriven(
+        activationConfig = {
+            @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
+            @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = BillingBean.ORDERS)
+        })
 public class BillingBean implements MessageListener {
     static final String ORDERS = "java:app/jms/orders";
 

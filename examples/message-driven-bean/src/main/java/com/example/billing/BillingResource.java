@@ -1,20 +1,20 @@
 package com.example.billing;
 
-import java.util.stream.Collectors;
-import jakarta.persistence.EntityManager;
-import jakarta.ws.rs.GET;
+import jakarta.annotation.Resource;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.jms.JMSConnectionFactory;
 import jakarta.jms.JMSContext;
-import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.POST;
-import jakarta.persistence.PersistenceContext;
-import jakarta.ws.rs.Produces;
 import jakarta.jms.Queue;
-import jakarta.enterprise.context.RequestScoped;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Transactional;
-import jakarta.annotation.Resource;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import java.util.stream.Collectors;
 
 @Path("/")
 @RequestScoped

@@ -1,16 +1,14 @@
 package io.mq.system.adapter;
 
+import jakarta.annotation.Resource;
 import jakarta.ejb.ActivationConfigProperty;
-import jakarta.resource.AdministeredObjectDefinition;
-import jakarta.jms.ConnectionFactory;
-import jakarta.resource.ConnectionFactoryDefinition;
-import java.util.function.Consumer;
 import jakarta.ejb.EJBException;
-import jakarta.servlet.http.HttpServlet;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import jakarta.ejb.MessageDriven;
+import jakarta.ejb.MessageDrivenContext;
+import jakarta.ejb.TransactionManagement;
+import jakarta.ejb.TransactionManagementType;
 import jakarta.inject.Inject;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConnectionFactory;
 import jakarta.jms.JMSConnectionFactoryDefinition;
 import jakarta.jms.JMSConsumer;
@@ -19,27 +17,48 @@ import jakarta.jms.JMSDestinationDefinition;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
-import jakarta.ejb.MessageDriven;
-import jakarta.ejb.MessageDrivenContext;
 import jakarta.jms.MessageListener;
 import jakarta.jms.Queue;
 import jakarta.jms.QueueConnectionFactory;
+import jakarta.resource.AdministeredObjectDefinition;
+import jakarta.resource.ConnectionFactoryDefinition;
 import jakarta.servlet.ServletException;
-import jakarta.ejb.TransactionManagement;
-import jakarta.ejb.TransactionManagementType;
-import jakarta.transaction.UserTransaction;
 import jakarta.servlet.annotation.WebServlet;
-import jakarta.annotation.Resource;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.transaction.UserTransaction;
+import java.io.IOException;
+import java.util.function.Consumer;
 
 /** An application that uses the resource adapter. Each path runs a scenario, and reports what it has observed. */
 @WebServlet("/*")
 @JMSConnectionFactoryDefinition(name = Office.FACTORY, resourceAdapter = "mq-ra")
-@JMSConnectionFactoryDefinition(name = "java:app/jms/local", resourceAdapter = "mq-ra", interfaceName = "jakarta.jms.QueueConnectionFactory",
+@JMSConnectionFactoryDefinition(
+        name = "java:app/jms/local",
+        resourceAdapter = "mq-ra",
+        interfaceName = "jakarta.jms.QueueConnectionFactory",
         properties = "org.glassfish.connector-connection-pool.transaction-support=LocalTransaction")
-@ConnectionFactoryDefinition(name = "java:app/jms/plain", resourceAdapter = "mq-ra", interfaceName = "jakarta.jms.ConnectionFactory")
-@JMSDestinationDefinition(name = Office.ORDERS, resourceAdapter = "mq-ra", interfaceName = "jakarta.jms.Queue", destinationName = "orders")
-@JMSDestinationDefinition(name = Office.NEWS, resourceAdapter = "mq-ra", interfaceName = "jakarta.jms.Topic", destinationName = "news")
-@AdministeredObjectDefinition(name = Office.TASKS, resourceAdapter = "mq-ra", interfaceName = "jakarta.jms.Queue", className = "io.mq.jms.MqQueue", properties = "Name=tasks")
+@ConnectionFactoryDefinition(
+        name = "java:app/jms/plain",
+        resourceAdapter = "mq-ra",
+        interfaceName = "jakarta.jms.ConnectionFactory")
+@JMSDestinationDefinition(
+        name = Office.ORDERS,
+        resourceAdapter = "mq-ra",
+        interfaceName = "jakarta.jms.Queue",
+        destinationName = "orders")
+@JMSDestinationDefinition(
+        name = Office.NEWS,
+        resourceAdapter = "mq-ra",
+        interfaceName = "jakarta.jms.Topic",
+        destinationName = "news")
+@AdministeredObjectDefinition(
+        name = Office.TASKS,
+        resourceAdapter = "mq-ra",
+        interfaceName = "jakarta.jms.Queue",
+        className = "io.mq.jms.MqQueue",
+        properties = "Name=tasks")
 public class Office extends HttpServlet {
     static final String FACTORY = "java:app/jms/factory";
     static final String ORDERS = "java:app/jms/orders";
@@ -127,10 +146,13 @@ public class Office extends HttpServlet {
     }
 
     /** Rolls back its first two replies. */
-    @MessageDriven(name = "Orders", activationConfig = {
-        @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
-        @ActivationConfigProperty(propertyName = "connectionFactoryLookup", propertyValue = FACTORY),
-        @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = ORDERS)})
+    @MessageDriven(
+            name = "Orders",
+            activationConfig = {
+                @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
+                @ActivationConfigProperty(propertyName = "connectionFactoryLookup", propertyValue = FACTORY),
+                @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = ORDERS)
+            })
     public static class Orders extends Clerk implements MessageListener {
         @Resource
         private MessageDrivenContext bean;
@@ -148,11 +170,14 @@ public class Office extends HttpServlet {
 
     /** Fails before it commits its first reply. */
     @TransactionManagement(TransactionManagementType.BEAN)
-    @MessageDriven(name = "Tasks", activationConfig = {
-        @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
-        @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = TASKS),
-        @ActivationConfigProperty(propertyName = "acknowledgeMode", propertyValue = "Auto-acknowledge"),
-        @ActivationConfigProperty(propertyName = "maxSession", propertyValue = "1")})
+    @MessageDriven(
+            name = "Tasks",
+            activationConfig = {
+                @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
+                @ActivationConfigProperty(propertyName = "destinationLookup", propertyValue = TASKS),
+                @ActivationConfigProperty(propertyName = "acknowledgeMode", propertyValue = "Auto-acknowledge"),
+                @ActivationConfigProperty(propertyName = "maxSession", propertyValue = "1")
+            })
     public static class Tasks extends Clerk implements MessageListener {
         @Resource
         private UserTransaction transaction;
@@ -171,14 +196,18 @@ public class Office extends HttpServlet {
         }
     }
 
-    @MessageDriven(name = "News", mappedName = NEWS, activationConfig = {
-        @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
-        @ActivationConfigProperty(propertyName = "destinationType", propertyValue = "jakarta.jms.Topic"),
-        @ActivationConfigProperty(propertyName = "subscriptionDurability", propertyValue = "Durable"),
-        @ActivationConfigProperty(propertyName = "subscriptionName", propertyValue = "urgent"),
-        @ActivationConfigProperty(propertyName = "clientId", propertyValue = "office"),
-        @ActivationConfigProperty(propertyName = "messageSelector", propertyValue = "urgent = TRUE"),
-        @ActivationConfigProperty(propertyName = "maxSession", propertyValue = "2")})
+    @MessageDriven(
+            name = "News",
+            mappedName = NEWS,
+            activationConfig = {
+                @ActivationConfigProperty(propertyName = "resourceAdapter", propertyValue = "mq-ra"),
+                @ActivationConfigProperty(propertyName = "destinationType", propertyValue = "jakarta.jms.Topic"),
+                @ActivationConfigProperty(propertyName = "subscriptionDurability", propertyValue = "Durable"),
+                @ActivationConfigProperty(propertyName = "subscriptionName", propertyValue = "urgent"),
+                @ActivationConfigProperty(propertyName = "clientId", propertyValue = "office"),
+                @ActivationConfigProperty(propertyName = "messageSelector", propertyValue = "urgent = TRUE"),
+                @ActivationConfigProperty(propertyName = "maxSession", propertyValue = "2")
+            })
     public static class News extends Clerk implements MessageListener {
         @Override
         public void onMessage(Message message) {

@@ -12,9 +12,9 @@ public class CompanyUsers implements IdentityStore {
 
     public CredentialValidationResult validate(UsernamePasswordCredential credential) {
         if (credential.compareTo("office", "secret")) {
-return new CredentialValidationResult("office", Set.of("admin"));
-}
-return credential.compareTo("carol", "right")
+            return new CredentialValidationResult("office", Set.of("admin"));
+        }
+        return credential.compareTo("carol", "right")
                 ? new CredentialValidationResult("carol", Set.of("viewer"))
                 : CredentialValidationResult.INVALID_RESULT;
     }

@@ -1,6 +1,5 @@
 package io.mq.system.deploy;
 
-import java.nio.file.Files;
 import static io.mq.system.deploy.LaunchedNode.export;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -73,14 +73,14 @@ class DeployIT {
                 create-connector-resource --poolname mq jms/mq
                 ping-connection-pool mq
                 """);
-node = LaunchedNode.launch(
+        node = LaunchedNode.launch(
                 ServerOptions.in(directory).with("mq.access.sign-in", "required"),
                 "--deploy=" + export(shop, directory),
                 "--deploy=" + export(pages, directory),
                 "--deploy=" + AdapterContract.RAR,
-"--deploy=" + export(AdapterContract.application(), directory),
-"--commands=" + commands,
-"--library=" + export(TestEar.companyUsers(), directory));
+                "--deploy=" + export(AdapterContract.application(), directory),
+                "--commands=" + commands,
+                "--library=" + export(TestEar.companyUsers(), directory));
         assertThat(node.awaitOutcome()).contains(" is ready after ");
     }
 
@@ -101,13 +101,14 @@ node = LaunchedNode.launch(
     }
 
     @Test
-void resourceAdapterConnectsApplicationsToTheNode() {
-AdapterContract.verify(node.url());
+    void resourceAdapterConnectsApplicationsToTheNode() {
+        AdapterContract.verify(node.url());
 
-assertThat(node.log().resolveSibling("data/application-transactions")).isDirectoryRecursivelyContaining("glob:**/tx/*");
-}
+        assertThat(node.log().resolveSibling("data/application-transactions"))
+                .isDirectoryRecursivelyContaining("glob:**/tx/*");
+    }
 
-@Test
+    @Test
     void jspReceivesPathsAsUtf8() throws Exception {
         assertThat(send(to("/site/pages/path/K%C3%B6ln")).body()).isEqualTo("/Köln");
     }

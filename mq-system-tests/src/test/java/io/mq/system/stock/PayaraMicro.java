@@ -1,22 +1,22 @@
 package io.mq.system.stock;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Payara Micro has no admin port, so this class deploys through its autodeploy directory. */
 final class PayaraMicro extends StockServer {
 
     private final String jar;
 
-/** The file name of each application. */
-private final Map<String, String> files = new HashMap<>();
+    /** The file name of each application. */
+    private final Map<String, String> files = new HashMap<>();
 
-private String latestFile;
+    private String latestFile;
 
     PayaraMicro(Path directory, Path jdk, int version) {
         super(directory, jdk);
@@ -44,8 +44,8 @@ private String latestFile;
 
     @Override
     void deploy(String name, Path archive) throws IOException {
-latestFile = name + (archive.toString().endsWith(".rar") ? ".rar" : ".war");
-files.put(name, latestFile);
+        latestFile = name + (archive.toString().endsWith(".rar") ? ".rar" : ".war");
+        files.put(name, latestFile);
         // A link appears at once, whereas Payara could see half of a copy.
         Files.createLink(autodeploy(latestFile), archive);
     }

@@ -63,7 +63,11 @@ final class PayaraServer extends StockServer {
     @Override
     void deploy(String name, Path archive) throws IOException {
         // Without the property, Payara spends a third of the deployment searching mq's libraries for beans.
-        deployment = java(asadmin("deploy", "--name=" + name, "--properties=implicitCdiEnabled=" + !name.startsWith("mq"), archive.toString()));
+        deployment = java(asadmin(
+                "deploy",
+                "--name=" + name,
+                "--properties=implicitCdiEnabled=" + !name.startsWith("mq"),
+                archive.toString()));
     }
 
     @Override

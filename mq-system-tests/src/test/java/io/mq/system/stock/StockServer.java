@@ -65,15 +65,15 @@ public abstract class StockServer implements AutoCloseable {
 
     abstract void undeploy(String name) throws IOException;
 
-public void undeploy() throws IOException {
-undeploy("mq");
-}
+    public void undeploy() throws IOException {
+        undeploy("mq");
+    }
 
     public void deploy(Archive<?> archive) throws IOException {
-deploy("mq", archive);
-}
+        deploy("mq", archive);
+    }
 
-void deploy(String name, Archive<?> archive) throws IOException {
+    void deploy(String name, Archive<?> archive) throws IOException {
         Path file = directory.resolve(archive.getName());
         if (!Files.exists(file)) {
             archive.as(ZipStoredExporter.class).exportTo(file.toFile());

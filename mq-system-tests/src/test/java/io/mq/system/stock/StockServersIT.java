@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.mq.system.adapter.AdapterContract;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeCallerRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PublishRequest;
+import io.mq.system.adapter.AdapterContract;
 import io.mq.system.arquillian.MqServerContainer;
 import io.mq.system.arquillian.TestEar;
 import io.mq.testkit.process.Login;
@@ -322,27 +322,32 @@ class StockServersIT {
     }
 
     /** The last test also checks that the adapter leaves no thread behind. */
-@ParameterizedTest
-@FieldSource("NODES")
-@Order(Order.DEFAULT + 2)
-void resourceAdapterConnectsApplicationsToTheCluster(StockNode node) throws IOException {
-assumeAvailable(node);
-StockServer server = node.server();
-String url = "%s?caFile=%s&user=%s&password=%s".formatted(node.grpcAddress(), administrator.authorities().orElseThrow(), administrator.user().orElseThrow(), Files.readString(administrator.secret().orElseThrow()).strip());
-server.deploy("mq-ra", AdapterContract.adapterFor(url));
-server.awaitDeployment();
-server.deploy("office", AdapterContract.application());
-server.awaitDeployment();
-try {
-AdapterContract.verify(server.url());
-} finally {
-server.undeploy("office");
-server.undeploy("mq-ra");
-}
-}
+    @ParameterizedTest
+    @FieldSource("NODES")
+    @Order(Order.DEFAULT + 2)
+    void resourceAdapterConnectsApplicationsToTheCluster(StockNode node) throws IOException {
+        assumeAvailable(node);
+        StockServer server = node.server();
+        String url = "%s?caFile=%s&user=%s&password=%s"
+                .formatted(
+                        node.grpcAddress(),
+                        administrator.authorities().orElseThrow(),
+                        administrator.user().orElseThrow(),
+                        Files.readString(administrator.secret().orElseThrow()).strip());
+        server.deploy("mq-ra", AdapterContract.adapterFor(url));
+        server.awaitDeployment();
+        server.deploy("office", AdapterContract.application());
+        server.awaitDeployment();
+        try {
+            AdapterContract.verify(server.url());
+        } finally {
+            server.undeploy("office");
+            server.undeploy("mq-ra");
+        }
+    }
 
-@Test
-@Order(Order.DEFAULT + 3)
+    @Test
+    @Order(Order.DEFAULT + 3)
     @Timeout(value = 2, unit = TimeUnit.HOURS) // The number of redeployments is open, and each wait has its own limit.
     void redeploymentsUnderLoadLoseNothing() throws IOException, InterruptedException {
         try (Traffic traffic = new Traffic(NODES, administrator)) {
