@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -69,7 +70,7 @@ final class ReplicaFiles {
         List<Path> logs = new ArrayList<>();
         for (Path shard : list(shards)) {
             for (Path directory : list(shard.resolve("topics"))) {
-                if (directory.getFileName().toString().startsWith(topic + "-")) {
+                if (directory.getFileName().toString().matches(Pattern.quote(topic) + "-\\d+")) {
                     list(directory).stream().filter(Files::isDirectory).forEach(logs::add);
                 }
             }
