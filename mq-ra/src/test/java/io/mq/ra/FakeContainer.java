@@ -1,17 +1,18 @@
 package io.mq.ra;
 
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import jakarta.resource.ResourceException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
-import jakarta.jms.MessageListener;
 import java.lang.reflect.Method;
-import jakarta.resource.ResourceException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+
 /** Hosts a bean. Its transaction commits unless the bean throws. */
 final class FakeContainer implements MessageEndpointFactory {
     enum Mode {
@@ -19,7 +20,8 @@ final class FakeContainer implements MessageEndpointFactory {
         BEAN_MANAGED,
         /** Returns from {@code beforeDelivery} without a transaction, as Payara does after a failure. */
         FAILS_TO_BEGIN,
-        UNDEPLOYING
+        UNDEPLOYING,
+        OUT_OF_MEMORY
     }
 
     final BlockingQueue<String> deliveries = new LinkedBlockingQueue<>();
@@ -73,6 +75,9 @@ final class FakeContainer implements MessageEndpointFactory {
 
         @Override
         public void beforeDelivery(Method method) throws ResourceException {
+            if (mode == Mode.OUT_OF_MEMORY) {
+                throw new OutOfMemoryError("simulated");
+            }
             if (mode == Mode.UNDEPLOYING) {
                 throw new IllegalStateException("the container is closed");
             }

@@ -1,22 +1,24 @@
 package io.mq.ra;
 
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.io.IOException;
-import jakarta.jms.InvalidSelectorException;
-import java.util.List;
-import io.mq.ra.inbound.MqActivationSpec;
-import io.mq.jms.MqTopic;
-import org.junit.jupiter.params.ParameterizedTest;
-import jakarta.resource.ResourceException;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import jakarta.jms.Topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import io.mq.jms.MqTopic;
 import io.mq.ra.FakeContainer.Mode;
+import io.mq.ra.inbound.MqActivationSpec;
+import jakarta.jms.InvalidSelectorException;
+import jakarta.jms.Topic;
+import jakarta.resource.ResourceException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class InboundTest extends WithAdapter {
     private static final Topic NEWS = new MqTopic("news");
@@ -75,6 +77,16 @@ class InboundTest extends WithAdapter {
     }
 
     @Test
+    void sessionRestartsAfterAnError() throws Exception {
+        spec.setMaxSession(1);
+        FakeContainer container = deploy(Mode.OUT_OF_MEMORY, delivery -> {});
+        send(ORDERS, "a");
+
+        assertThat(container.releasedEndpoints.tryAcquire(2, 30, TimeUnit.SECONDS))
+                .isTrue();
+    }
+
+    @Test
     void sessionsShareABacklog() throws Exception {
         send(ORDERS, "a", "b", "c");
         CyclicBarrier together = new CyclicBarrier(4);
@@ -98,7 +110,8 @@ class InboundTest extends WithAdapter {
         finish.countDown();
         undeployment.join();
 
-        assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> thread.getName().startsWith("mq-ra-"));
+        assertThat(Thread.getAllStackTraces().keySet())
+                .noneMatch(thread -> thread.getName().startsWith("mq-ra-"));
         assertNoOrderIsLeft();
     }
 

@@ -1,29 +1,31 @@
 package io.mq.ra;
 
-import javax.transaction.xa.XAException;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import jakarta.jms.Connection;
-import jakarta.jms.ConnectionFactory;
-import jakarta.resource.spi.ConnectionRequestInfo;
-import java.util.concurrent.FutureTask;
-import jakarta.jms.InvalidDestinationRuntimeException;
-import jakarta.jms.JMSContext;
-import java.util.List;
-import jakarta.resource.spi.LocalTransaction;
-import jakarta.resource.spi.ManagedConnection;
-import jakarta.jms.MessageConsumer;
-import io.mq.ra.outbound.MqManagedConnectionFactory;
-import jakarta.jms.Queue;
-import jakarta.resource.ResourceException;
-import jakarta.jms.Session;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.ra.outbound.MqManagedConnectionFactory;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.InvalidDestinationRuntimeException;
+import jakarta.jms.JMSContext;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ConnectionRequestInfo;
+import jakarta.resource.spi.LocalTransaction;
+import jakarta.resource.spi.ManagedConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 class OutboundTest extends WithAdapter {
     private final MqManagedConnectionFactory pool = new MqManagedConnectionFactory();
     private final List<ManagedConnection> opened = new ArrayList<>();
@@ -65,22 +67,23 @@ class OutboundTest extends WithAdapter {
     }
 
     @Test
-void failedBranchEndsQuietlyButCannotCommit() throws Exception {
-factory.createContext();
-factory.createContext();
-XAResource first = opened.get(0).getXAResource();
-XAResource second = opened.get(1).getXAResource();
-Xid xid = new Branch();
-first.start(xid, XAResource.TMNOFLAGS);
-second.start(xid, XAResource.TMJOIN);
+    void failedBranchEndsQuietlyButCannotCommit() throws Exception {
+        factory.createContext();
+        factory.createContext();
+        XAResource first = opened.get(0).getXAResource();
+        XAResource second = opened.get(1).getXAResource();
+        Xid xid = new Branch();
+        first.start(xid, XAResource.TMNOFLAGS);
+        second.start(xid, XAResource.TMJOIN);
 
-first.end(xid, XAResource.TMFAIL);
-second.end(xid, XAResource.TMSUCCESS);
+        first.end(xid, XAResource.TMFAIL);
+        second.end(xid, XAResource.TMSUCCESS);
 
-assertThatThrownBy(() -> first.prepare(xid)).hasFieldOrPropertyWithValue("errorCode", XAException.XA_RBROLLBACK);
-}
+        assertThatThrownBy(() -> first.prepare(xid))
+                .hasFieldOrPropertyWithValue("errorCode", XAException.XA_RBROLLBACK);
+    }
 
-@Test
+    @Test
     void sessionModeIsIgnoredWithoutATransaction() {
         JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED);
 
@@ -131,7 +134,8 @@ assertThatThrownBy(() -> first.prepare(xid)).hasFieldOrPropertyWithValue("errorC
 
         assertThat(factory.createContext().getClientID()).isEqualTo("shop");
         assertThat(factory.createContext().getClientID()).isEqualTo("shop");
-        assertThat(opened.get(0).getXAResource().isSameRM(opened.get(1).getXAResource())).isTrue();
+        assertThat(opened.get(0).getXAResource().isSameRM(opened.get(1).getXAResource()))
+                .isTrue();
     }
 
     @Test
@@ -141,8 +145,10 @@ assertThatThrownBy(() -> first.prepare(xid)).hasFieldOrPropertyWithValue("errorC
         factory.createConnection("ann", "wrong");
         ManagedConnection first = opened.get(0);
 
-        assertThat(pool.matchManagedConnections(Set.of(first), null, requests.get(0))).isSameAs(first);
-        assertThat(pool.matchManagedConnections(Set.of(first), null, requests.get(1))).isNull();
+        assertThat(pool.matchManagedConnections(Set.of(first), null, requests.get(0)))
+                .isSameAs(first);
+        assertThat(pool.matchManagedConnections(Set.of(first), null, requests.get(1)))
+                .isNull();
         assertThatThrownBy(() -> first.getConnection(null, requests.get(1))).hasMessageContaining("another user's");
     }
 

@@ -1,24 +1,24 @@
 package io.mq.ra;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.mq.client.RealBroker;
+import io.mq.jms.MqConnectionFactory;
+import io.mq.jms.MqQueue;
+import io.mq.jms.internal.context.Unchecked;
 import jakarta.jms.Destination;
-import java.io.IOException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
-import io.mq.jms.MqConnectionFactory;
-import io.mq.jms.MqQueue;
-import java.nio.file.Path;
 import jakarta.jms.Queue;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Timeout;
+import java.nio.file.Path;
 import java.util.UUID;
-import io.mq.jms.internal.context.Unchecked;
+import java.util.stream.Stream;
 import javax.transaction.xa.Xid;
-import io.mq.client.RealBroker;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Gives each test a broker, an adapter, and a plain JMS client. */
 @Timeout(120)

@@ -1,5 +1,6 @@
 package io.mq.ra.connection;
 
+import io.mq.jms.internal.spi.SessionExtras;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -44,7 +45,12 @@ public final class PhysicalSession implements AutoCloseable {
                     isXa ? connection.createXASession() : connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             return new PhysicalSession(counted, connection, session);
         } catch (JMSException | RuntimeException e) {
+            // The connection is broken for good, and idle sessions in a pool may hold it for a long time.
+            SHARED.remove(settings, counted);
             counted.release();
+            if (e instanceof JMSException failure && "CONNECTION_LOST".equals(failure.getErrorCode())) {
+                return open(settings, isXa);
+            }
             throw e;
         }
     }
@@ -55,6 +61,10 @@ public final class PhysicalSession implements AutoCloseable {
 
     public Session session() {
         return session;
+    }
+
+    public boolean isReusable() {
+        return ((SessionExtras) session).isReusable();
     }
 
     public XAResource xaResource() {

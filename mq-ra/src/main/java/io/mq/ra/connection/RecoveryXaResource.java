@@ -18,8 +18,6 @@ public final class RecoveryXaResource implements XAResource {
         T on(XAResource resource) throws XAException;
     }
 
-    
-
     public RecoveryXaResource(ConnectionSettings settings) {
         this.settings = settings.forRecovery();
     }
@@ -63,7 +61,7 @@ public final class RecoveryXaResource implements XAResource {
     }
 
     private <T> T retry(Call<T> call, IntPredicate isRetriable) throws XAException {
-        Outage outage = new Outage("transaction recovery at " + settings);
+        OutageLogger outage = new OutageLogger("transaction recovery at " + settings);
         while (true) {
             try (PhysicalSession session = PhysicalSession.open(settings, true)) {
                 T result = call.on(session.xaResource());
@@ -78,7 +76,7 @@ public final class RecoveryXaResource implements XAResource {
                 outage.report(e);
             }
             try {
-                Thread.sleep(Outage.RETRY_MILLIS);
+                Thread.sleep(OutageLogger.RETRY_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw failure(XAException.XAER_RMFAIL, "recovery was interrupted while it waited for " + settings);

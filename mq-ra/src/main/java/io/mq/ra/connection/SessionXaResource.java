@@ -8,13 +8,13 @@ import javax.transaction.xa.Xid;
 /** A session's XA resource as the container sees it. Beans and pools use the same class, so that they can share a branch. */
 public class SessionXaResource implements XAResource {
     /** Payara pauses for a minute after {@code XA_RETRY}, which is much longer than a restart or a failover takes. */
-private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-private final XAResource delegate;
+    private final XAResource delegate;
 
-interface Completion {
-void on(XAResource resource) throws XAException;
-}
+    interface Completion {
+        void on(XAResource resource) throws XAException;
+    }
 
     public SessionXaResource(PhysicalSession session) {
         this.delegate = session.xaResource();
@@ -28,13 +28,13 @@ void on(XAResource resource) throws XAException;
     @Override
     public void end(Xid xid, int flags) throws XAException {
         try {
-delegate.end(xid, flags);
-} catch (XAException e) {
-// Payara ends joined sessions after the rollback, and would log this each time. A commit reports it again.
-if (flags == TMSUSPEND || e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) {
-throw e;
-}
-}
+            delegate.end(xid, flags);
+        } catch (XAException e) {
+            // Payara ends joined sessions after the rollback, and would log this each time. A commit reports it again.
+            if (flags == TMSUSPEND || e.errorCode < XAException.XA_RBBASE || e.errorCode > XAException.XA_RBEND) {
+                throw e;
+            }
+        }
     }
 
     @Override
@@ -50,22 +50,24 @@ throw e;
     @Override
     public void rollback(Xid xid) throws XAException {
         complete(resource -> resource.rollback(xid));
-}
+    }
 
-/** Needs no pause, because each attempt waits for the broker. */
-private void complete(Completion completion) throws XAException {
-long start = System.nanoTime();
-while (true) {
-try {
-completion.on(delegate);
-return;
-} catch (XAException e) {
-if (e.errorCode != XAException.XA_RETRY || System.nanoTime() - start > RETRY_NANOS || Thread.currentThread().isInterrupted()) {
-throw e;
-}
-}
-}
-}
+    /** Needs no pause, because each attempt waits for the broker. */
+    private void complete(Completion completion) throws XAException {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                completion.on(delegate);
+                return;
+            } catch (XAException e) {
+                if (e.errorCode != XAException.XA_RETRY
+                        || System.nanoTime() - start > RETRY_NANOS
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
+    }
 
     @Override
     public void forget(Xid xid) throws XAException {

@@ -1,7 +1,7 @@
 package io.mq.ra.inbound;
 
 import io.mq.ra.connection.ConnectionSettings;
-import io.mq.ra.connection.Outage;
+import io.mq.ra.connection.OutageLogger;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.resource.ResourceException;
@@ -38,12 +38,12 @@ public final class Activation {
      */
     public static Activation start(MessageEndpointFactory endpoints, MqActivationSpec spec) throws ResourceException {
         spec.validate();
-        Source source = Source.of(spec, endpoints);
+        ConsumerDefinition definition = ConsumerDefinition.of(spec, endpoints);
         Activation activation = new Activation(spec.settings());
-        Outage outage = new Outage("delivery from %s at %s to %s"
-                .formatted(source.destination(), activation.settings, endpoints.getActivationName()));
+        OutageLogger outage = new OutageLogger("delivery from %s at %s to %s"
+                .formatted(definition.destination(), activation.settings, endpoints.getActivationName()));
         for (int i = 0; i < spec.getMaxSession(); i++) {
-            Worker worker = new Worker(endpoints, activation.settings, source, outage, i);
+            Worker worker = new Worker(endpoints, activation.settings, definition, outage, i);
             activation.workers.add(worker);
             worker.start();
             if (i == 0) {

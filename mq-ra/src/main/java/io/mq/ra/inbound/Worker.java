@@ -3,7 +3,7 @@ package io.mq.ra.inbound;
 import io.mq.jms.internal.spi.ConsumerExtras;
 import io.mq.jms.internal.spi.ConsumerExtras.Pending;
 import io.mq.ra.connection.ConnectionSettings;
-import io.mq.ra.connection.Outage;
+import io.mq.ra.connection.OutageLogger;
 import io.mq.ra.connection.PhysicalSession;
 import jakarta.jms.JMSException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class Worker {
     private final MessageEndpointFactory endpoints;
     private final ConnectionSettings settings;
-    private final Source source;
-    private final Outage outage;
+    private final ConsumerDefinition definition;
+    private final OutageLogger outage;
     private final Thread thread;
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
@@ -26,13 +26,18 @@ final class Worker {
     /** False while application code runs or the session closes, which an interrupt would break. Guarded by this. */
     private boolean isInterruptible;
 
-    Worker(MessageEndpointFactory endpoints, ConnectionSettings settings, Source source, Outage outage, int number) {
+    Worker(
+            MessageEndpointFactory endpoints,
+            ConnectionSettings settings,
+            ConsumerDefinition definition,
+            OutageLogger outage,
+            int number) {
         this.endpoints = endpoints;
         this.settings = settings;
-        this.source = source;
+        this.definition = definition;
         this.outage = outage;
         // Inherit no thread locals, because the container keeps the deployment's context in them.
-        this.thread = new Thread(null, this::run, "mq-ra-%s-%d".formatted(source.destination(), number), 0, false);
+        this.thread = new Thread(null, this::run, "mq-ra-%s-%d".formatted(definition.destination(), number), 0, false);
         thread.setContextClassLoader(Worker.class.getClassLoader());
         thread.setDaemon(true);
     }
@@ -64,13 +69,13 @@ final class Worker {
             try {
                 pause(pauseMillis);
                 consume();
-            } catch (Exception | LinkageError e) {
+            } catch (Exception | Error e) {
                 firstAttempt.completeExceptionally(e);
                 if (!isStopped) {
                     outage.report(e);
                 }
             }
-            pauseMillis = Outage.RETRY_MILLIS;
+            pauseMillis = OutageLogger.RETRY_MILLIS;
         }
     }
 
@@ -84,7 +89,7 @@ final class Worker {
     private void consume() throws Exception {
         boolean isTransacted = endpoints.isDeliveryTransacted(Endpoint.ON_MESSAGE);
         try (PhysicalSession session = untilStopped(() -> PhysicalSession.open(settings, isTransacted))) {
-            ConsumerExtras consumer = (ConsumerExtras) untilStopped(() -> source.open(session.session()));
+            ConsumerExtras consumer = (ConsumerExtras) untilStopped(() -> definition.open(session.session()));
             firstAttempt.complete(null);
             // The container blocks this call until the application has started.
             try (Endpoint endpoint = untilStopped(() -> Endpoint.open(endpoints, session, isTransacted))) {

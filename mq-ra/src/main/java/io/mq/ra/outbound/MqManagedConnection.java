@@ -29,8 +29,9 @@ import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
 
 /**
- * A pooled XA session. Within a transaction, the container may give out several handles to it. It never reports a
- * connection error, because the provider reconnects by itself.
+ * A pooled XA session. Within a transaction, the container may give out several handles to it. It sends no error
+ * events, because the container would destroy it in the middle of a transaction. If it breaks, it matches no more
+ * requests, and its cleanup fails.
  */
 final class MqManagedConnection implements ManagedConnection, ManagedConnectionMetaData {
     private static final Logger LOG = Logger.getLogger(MqManagedConnection.class.getName());
@@ -126,6 +127,11 @@ final class MqManagedConnection implements ManagedConnection, ManagedConnectionM
             physical.stop();
         } catch (JMSException e) {
             throw new ResourceException(e.getMessage(), e);
+        }
+        if (!physical.isReusable()) {
+            // This makes the container destroy the connection.
+            throw new ResourceException(
+                    "the broker has dropped the connection, or its transaction timed out; the pool replaces it");
         }
     }
 

@@ -62,7 +62,9 @@ public class MqManagedConnectionFactory extends ConnectionProperties
     public ManagedConnection matchManagedConnections(Set candidates, Subject subject, ConnectionRequestInfo request) {
         ConnectionSettings wanted = settings(subject, request);
         for (Object candidate : candidates) {
-            if (candidate instanceof MqManagedConnection connection && connection.serves(wanted)) {
+            if (candidate instanceof MqManagedConnection connection
+                    && connection.serves(wanted)
+                    && connection.physical().isReusable()) {
                 return connection;
             }
         }

@@ -1,10 +1,10 @@
 package io.mq.ra.inbound;
 
-import jakarta.jms.InvalidDestinationException;
 import io.mq.jms.MqDestination;
 import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
 import jakarta.jms.Destination;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -21,16 +21,16 @@ import java.util.UUID;
  * What a bean consumes. A topic is always consumed through a shared subscription, so that the bean's sessions divide the
  * messages among them.
  */
-record Source(Destination destination, String selector, String subscription, boolean isDurable) {
+record ConsumerDefinition(Destination destination, String selector, String subscription, boolean isDurable) {
 
     /** Must run on the deploying thread, where the application's JNDI names are visible. */
-    static Source of(MqActivationSpec spec, MessageEndpointFactory endpoints) throws ResourceException {
+    static ConsumerDefinition of(MqActivationSpec spec, MessageEndpointFactory endpoints) throws ResourceException {
         MqDestination destination = destination(spec, endpoints.getEndpointClass());
-try {
-String unusedAfterValidation = destination.brokerName();
-} catch (InvalidDestinationException e) {
-throw new InvalidPropertyException(e.getMessage(), e);
-}
+        try {
+            String unusedAfterValidation = destination.brokerName();
+        } catch (InvalidDestinationException e) {
+            throw new InvalidPropertyException(e.getMessage(), e);
+        }
         if (spec.getDestinationType() != null && spec.isTopic() != (destination instanceof Topic)) {
             throw new InvalidPropertyException("destinationType is %s, but the destination is %s; correct or remove it"
                     .formatted(spec.getDestinationType(), destination));
@@ -38,7 +38,7 @@ throw new InvalidPropertyException(e.getMessage(), e);
         String subscription = spec.isDurable() || spec.getShareSubscriptions()
                 ? Objects.requireNonNullElseGet(spec.getSubscriptionName(), endpoints::getActivationName)
                 : UUID.randomUUID().toString();
-        return new Source(destination, spec.getMessageSelector(), subscription, spec.isDurable());
+        return new ConsumerDefinition(destination, spec.getMessageSelector(), subscription, spec.isDurable());
     }
 
     private static MqDestination destination(MqActivationSpec spec, Class<?> bean) throws ResourceException {

@@ -5,18 +5,18 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** Logs the failures of an activity that is retried, at most once a minute. Thread-safe. */
-public final class Outage {
+public final class OutageLogger {
     /** The pause between attempts. */
     public static final long RETRY_MILLIS = 1000;
 
-    private static final Logger LOG = Logger.getLogger(Outage.class.getName());
+    private static final Logger LOG = Logger.getLogger(OutageLogger.class.getName());
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String activity;
     private long reportedNanos = System.nanoTime() - QUIET_NANOS;
     private boolean isReported;
 
-    public Outage(String activity) {
+    public OutageLogger(String activity) {
         this.activity = activity;
     }
 
