@@ -1,6 +1,6 @@
 package io.mq.ra.connection;
 
-import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.spi.ProviderSession;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -64,7 +64,7 @@ public final class PhysicalSession implements AutoCloseable {
     }
 
     public boolean isReusable() {
-        return ((SessionExtras) session).isReusable();
+        return ((ProviderSession) session).isReusable();
     }
 
     public XAResource xaResource() {

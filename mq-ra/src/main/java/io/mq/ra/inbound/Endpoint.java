@@ -1,6 +1,6 @@
 package io.mq.ra.inbound;
 
-import io.mq.jms.internal.spi.ConsumerExtras.Pending;
+import io.mq.jms.internal.spi.ProviderConsumer.Pending;
 import io.mq.ra.connection.PhysicalSession;
 import io.mq.ra.connection.SessionXaResource;
 import jakarta.jms.JMSException;

@@ -1,7 +1,7 @@
 package io.mq.ra.inbound;
 
-import io.mq.jms.internal.spi.ConsumerExtras;
-import io.mq.jms.internal.spi.ConsumerExtras.Pending;
+import io.mq.jms.internal.spi.ProviderConsumer;
+import io.mq.jms.internal.spi.ProviderConsumer.Pending;
 import io.mq.ra.connection.ConnectionSettings;
 import io.mq.ra.connection.OutageLogger;
 import io.mq.ra.connection.PhysicalSession;
@@ -89,7 +89,7 @@ final class Worker {
     private void consume() throws Exception {
         boolean isTransacted = endpoints.isDeliveryTransacted(Endpoint.ON_MESSAGE);
         try (PhysicalSession session = untilStopped(() -> PhysicalSession.open(settings, isTransacted))) {
-            ConsumerExtras consumer = (ConsumerExtras) untilStopped(() -> definition.open(session.session()));
+            ProviderConsumer consumer = (ProviderConsumer) untilStopped(() -> definition.open(session.session()));
             firstAttempt.complete(null);
             // The container blocks this call until the application has started.
             try (Endpoint endpoint = untilStopped(() -> Endpoint.open(endpoints, session, isTransacted))) {

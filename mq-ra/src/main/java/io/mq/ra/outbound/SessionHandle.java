@@ -1,8 +1,8 @@
 package io.mq.ra.outbound;
 
 import io.mq.jms.internal.context.Unchecked;
-import io.mq.jms.internal.spi.ConsumerExtras;
-import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.spi.ProviderConsumer;
+import io.mq.jms.internal.spi.ProviderSession;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * all calls that the container allows. Closing it closes the children, but leaves the physical session open.
  */
 final class SessionHandle {
-    private static final Class<?>[] SESSION_TYPES = {QueueSession.class, TopicSession.class, SessionExtras.class};
+    private static final Class<?>[] SESSION_TYPES = {QueueSession.class, TopicSession.class, ProviderSession.class};
 
     private static final List<Class<?>> CHILD_TYPES = List.of(
             MessageProducer.class,
@@ -41,7 +41,7 @@ final class SessionHandle {
             MessageConsumer.class,
             QueueReceiver.class,
             TopicSubscriber.class,
-            ConsumerExtras.class,
+            ProviderConsumer.class,
             QueueBrowser.class);
 
     private final ConnectionHandle connection;

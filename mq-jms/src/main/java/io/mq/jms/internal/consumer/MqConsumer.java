@@ -4,7 +4,7 @@ import io.mq.client.MqException;
 import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.consumer.MessageReader.Delivery;
 import io.mq.jms.internal.destination.Source;
-import io.mq.jms.internal.spi.ConsumerExtras;
+import io.mq.jms.internal.spi.ProviderConsumer;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** A consumer of a queue or subscription. A receive call waits in the caller's thread, with no thread in between. */
-public final class MqConsumer implements QueueReceiver, TopicSubscriber, ConsumerExtras {
+public final class MqConsumer implements QueueReceiver, TopicSubscriber, ProviderConsumer {
     private static final Logger LOG = System.getLogger(MqConsumer.class.getName());
 
     private static final long NO_WAIT = -1;

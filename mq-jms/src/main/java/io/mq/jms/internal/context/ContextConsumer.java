@@ -1,6 +1,6 @@
 package io.mq.jms.internal.context;
 
-import io.mq.jms.internal.spi.ConsumerExtras;
+import io.mq.jms.internal.spi.ProviderConsumer;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -52,7 +52,7 @@ final class ContextConsumer implements JMSConsumer {
 
     @Override
     public <T> T receiveBody(Class<T> type, long timeoutMillis) {
-        return Unchecked.call(() -> ((ConsumerExtras) consumer).receiveBody(type, timeoutMillis));
+        return Unchecked.call(() -> ((ProviderConsumer) consumer).receiveBody(type, timeoutMillis));
     }
 
     @Override

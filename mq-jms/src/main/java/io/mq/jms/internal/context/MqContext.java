@@ -1,6 +1,6 @@
 package io.mq.jms.internal.context;
 
-import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.spi.ProviderSession;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionMetaData;
@@ -130,7 +130,7 @@ public class MqContext implements JMSContext {
 
     @Override
     public void acknowledge() {
-        Unchecked.run(() -> ((SessionExtras) session()).acknowledge());
+        Unchecked.run(() -> ((ProviderSession) session()).acknowledge());
     }
 
     @Override

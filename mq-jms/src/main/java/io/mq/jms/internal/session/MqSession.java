@@ -11,7 +11,7 @@ import io.mq.jms.internal.destination.ConnectionScope;
 import io.mq.jms.internal.destination.Subscription;
 import io.mq.jms.internal.producer.MqProducer;
 import io.mq.jms.internal.producer.Sender;
-import io.mq.jms.internal.spi.SessionExtras;
+import io.mq.jms.internal.spi.ProviderSession;
 import jakarta.jms.Destination;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A session's transaction and life cycle. It exists only in the client, so creating one needs no request. */
-public class MqSession extends SessionFactories implements SessionExtras {
+public class MqSession extends SessionFactories implements ProviderSession {
     private static final String NO_SESSION_LISTENER =
             "mq has no session listeners, which are optional; set the listener on a consumer, or use mq's resource adapter";
 

@@ -3,7 +3,7 @@ package io.mq.jms.internal.spi;
 import jakarta.jms.JMSException;
 
 /** Implemented by every session of this provider. */
-public interface SessionExtras {
+public interface ProviderSession {
     /** Acknowledges all messages that the session has delivered. Has an effect only with {@code CLIENT_ACKNOWLEDGE}. */
     void acknowledge() throws JMSException;
 

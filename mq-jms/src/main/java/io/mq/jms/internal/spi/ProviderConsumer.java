@@ -4,7 +4,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
 /** Implemented by every consumer of this provider. A timeout of 0 never expires, and a negative one does not wait. */
-public interface ConsumerExtras {
+public interface ProviderConsumer {
     /** Implements {@link jakarta.jms.JMSConsumer#receiveBody(Class, long)}. */
     <T> T receiveBody(Class<T> type, long timeoutMillis) throws JMSException;
 
