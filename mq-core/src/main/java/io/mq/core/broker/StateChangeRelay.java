@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Forwards changes of a shard's state to the subscriptions, queue dispatchers, metrics and keyring. */
 final class StateChangeRelay implements StateListener {
@@ -102,12 +103,18 @@ final class StateChangeRelay implements StateListener {
 
     @Override
     public void startAdvanced(SegmentLog log) {
-        maintenance.execute(() -> {
-            try {
-                log.deleteObsolete();
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "Could not delete expired segments; the next checkpoint tries again", e);
-            }
-        });
+        try {
+            maintenance.execute(() -> deleteObsolete(log));
+        } catch (RejectedExecutionException stopping) {
+            // A stopping replica still applies its leader's commands. The next checkpoint deletes the segments.
+        }
+    }
+
+    private static void deleteObsolete(SegmentLog log) {
+        try {
+            log.deleteObsolete();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not delete expired segments; the next checkpoint tries again", e);
+        }
     }
 }
