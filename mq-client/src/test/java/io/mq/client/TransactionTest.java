@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class TransactionTest extends WithRealBroker {
 
@@ -178,6 +179,21 @@ class TransactionTest extends WithRealBroker {
         transform(consumer, again).commit();
         assertThat(stored(OUT)).isEqualTo(3);
         assertThat(admin.describeGroup("readers").join().lag()).isZero();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void pollContinuesAfterARollbackThatLeavesMessagesInTheBuffer() {
+        try (Transaction batch = client.transaction()) {
+            batch.send(TOPIC, Message.of("a"));
+            batch.send(TOPIC, Message.of("b"));
+            batch.commit();
+        }
+        Consumer consumer = client.consumer(reading().pollMessagesMax(1).build());
+
+        transform(consumer, poll(consumer, 1)).rollback();
+
+        assertThat(poll(consumer, 2)).extracting(ConsumedMessage::payloadText).containsExactly("a", "b");
     }
 
     @Test

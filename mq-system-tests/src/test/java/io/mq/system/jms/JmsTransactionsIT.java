@@ -3,7 +3,7 @@ package io.mq.system.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.jms.internal.spi.ConsumerExtras;
+import io.mq.jms.internal.spi.ProviderConsumer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.ResourceAllocationException;
@@ -145,7 +145,7 @@ class JmsTransactionsIT extends WithJms {
         XASession inbound = connect("prefetch=0").createXASession();
         XASession outbound = connect("").createXASession();
         assertThat(inbound.getXAResource().isSameRM(outbound.getXAResource())).isTrue();
-        var pending = ((ConsumerExtras) inbound.createConsumer(queue)).take(PATIENCE_MILLIS);
+        var pending = ((ProviderConsumer) inbound.createConsumer(queue)).take(PATIENCE_MILLIS);
 
         inbound.getXAResource().start(xid, XAResource.TMNOFLAGS);
         pending.consume();

@@ -134,7 +134,8 @@ public final class ReceiveBuffer {
         while (next != null) {
             AssignedPartition partition = next;
             ConsumedBatch taken = take(partition, messagesMax);
-            lock.run(() -> readyQueue.enqueue(partition));
+            // A lost assignment may still have messages. It never yields them, so it must not be queued again.
+            lock.run(() -> assignments.find(partition.partition).ifPresent(readyQueue::enqueue));
             if (taken != null) {
                 return taken;
             }

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 
 /** Creates every {@link MqException}, both from gRPC statuses and for errors that the client detects itself. */
 public final class Errors {
@@ -25,6 +26,9 @@ public final class Errors {
 
     /** The error text when the server closes a connection that still has unread data. */
     private static final String RESET = "Connection reset";
+
+    /** gRPC copies the stack trace of a failed connection attempt into the description of a timeout. */
+    private static final Pattern STACK_FRAME = Pattern.compile("\\R\\t(at |\\.\\.\\. ).*");
 
     private Errors() {}
 
@@ -69,7 +73,9 @@ public final class Errors {
      * lacks the details.
      */
     private static String text(Status status) {
-        String description = status.getDescription() == null ? "no details available" : status.getDescription();
+        String description = status.getDescription() == null
+                ? "no details available"
+                : STACK_FRAME.matcher(status.getDescription()).replaceAll("");
         String text = code(status) == Code.UNAVAILABLE && status.getCause() != null
                 ? description + ": " + status.getCause()
                 : description;
@@ -220,11 +226,11 @@ public final class Errors {
                 false);
     }
 
-    public static MqException transactionTooLarge(String limit) {
+    public static MqException transactionTooLarge(String limit, String remedy) {
         return clientError(
                 Code.INVALID_ARGUMENT,
                 MqException.TRANSACTION_TOO_LARGE,
-                "the transaction would exceed %s; split the work into smaller transactions".formatted(limit),
+                "the transaction would exceed %s; %s".formatted(limit, remedy),
                 false,
                 false);
     }
@@ -246,7 +252,7 @@ public final class Errors {
 
     public static MqException transactionUnconfirmed(MqException last) {
         return unconfirmed(
-                "the transaction may or may not have taken effect; the last attempt to find out failed with: "
+                "the transaction may or may not have taken effect, so check its result before you repeat it; the last attempt to find out failed with: "
                         + last.getMessage());
     }
 

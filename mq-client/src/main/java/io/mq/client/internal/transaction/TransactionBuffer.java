@@ -86,13 +86,17 @@ final class TransactionBuffer {
     }
 
     private void reserve(long more) {
-        require(bytes + more <= bytesMax, "bytes (the client's transactionBytesMax)", bytesMax);
+        if (bytes + more > bytesMax) {
+            throw Errors.transactionTooLarge(
+                    bytesMax + " bytes",
+                    "send less, or raise both the client's transactionBytesMax and the server's mq.limits.message-bytes-max");
+        }
         bytes += more;
     }
 
     private static void require(boolean fits, String unit, int limit) {
         if (!fits) {
-            throw Errors.transactionTooLarge(limit + " " + unit);
+            throw Errors.transactionTooLarge(limit + " " + unit, "split the work into smaller transactions");
         }
     }
 
