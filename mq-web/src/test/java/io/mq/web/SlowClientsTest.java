@@ -208,7 +208,7 @@ class SlowClientsTest {
         // client a reset instead of end-of-stream. The node charges four bytes of memory per byte read. Once that
         // charge would exceed 7/8 of the memory share, it reserves memory for the whole body. So send just enough to
         // cross that threshold: the reservation then proves that the last byte was read.
-        int sent = (int) (requests.limit() / 8 * 7 / 4) + 1;
+        int sent = (int) ((requests.limit() - requests.limit() / 8) / 4) + 1;
         Socket stalled = open(request("POST " + MESSAGES, LARGE, "x".repeat(sent)));
         await().atMost(TIMEOUT).until(() -> requests.used() >= 4L * LARGE);
         open(request("POST " + MESSAGES, LARGE, "x".repeat(150_000)));

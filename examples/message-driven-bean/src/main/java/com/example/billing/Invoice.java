@@ -17,4 +17,8 @@ public class Invoice {
         this.id = UUID.randomUUID().toString();
         this.text = text;
     }
+
+    public String getText() {
+        return text;
+    }
 }

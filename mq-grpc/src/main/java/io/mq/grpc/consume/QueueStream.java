@@ -140,11 +140,13 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         ConsumeMessages.require(init.getPrefetch() == 0, "drain", "applies only to credit; set prefetch to 0");
         requireNoDrain("drain");
         isDrainPending = true;
-        var unused = earlierRequests.thenRun(() -> drain(() -> {
-            isDrainPending = false;
-            credit.clear();
-            sendResponse(ConsumeResponse.newBuilder().setDrained(Drained.getDefaultInstance()));
-        }));
+        var unused = earlierRequests.thenRunAsync(
+                () -> drain(() -> {
+                    isDrainPending = false;
+                    credit.clear();
+                    sendResponse(ConsumeResponse.newBuilder().setDrained(Drained.getDefaultInstance()));
+                }),
+                loop);
     }
 
     private void requireNoDrain(String field) {

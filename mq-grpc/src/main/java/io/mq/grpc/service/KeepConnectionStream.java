@@ -53,7 +53,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
         if (isFirst) {
             id = request.getConnectionId();
             opened = CompletableFuture.completedFuture(request.getResume())
-                    .thenCompose(isResume -> session.open(id, isResume));
+                    .thenComposeAsync(isResume -> session.open(id, isResume), loop);
         }
         var unused = opened.thenAcceptAsync(epoch -> respond(epoch, isFirst), loop)
                 .exceptionallyAsync(
@@ -95,7 +95,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
     public void onComplete() {
         hasEnded = true;
         if (opened != null) {
-            var unused = opened.thenAccept(epoch -> connections.streamEnded(id, epoch));
+            var unused = opened.thenAcceptAsync(epoch -> connections.streamEnded(id, epoch), loop);
         }
     }
 }

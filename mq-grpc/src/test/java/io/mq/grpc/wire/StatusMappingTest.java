@@ -73,6 +73,15 @@ class StatusMappingTest {
             Map.entry(Reason.STORE_UNAVAILABLE, Code.UNAVAILABLE),
             Map.entry(Reason.SNAPSHOT_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.SNAPSHOT_FAILED, Code.ABORTED),
+            Map.entry(Reason.TRANSACTION_ROLLED_BACK, Code.ABORTED),
+            Map.entry(Reason.TRANSACTION_SUPERSEDED, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.TRANSACTION_NOT_FOUND, Code.NOT_FOUND),
+            Map.entry(Reason.TRANSACTION_EXISTS, Code.ALREADY_EXISTS),
+            Map.entry(Reason.TRANSACTION_UNDECIDED, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.CONNECTION_LOST, Code.ABORTED),
+            Map.entry(Reason.CLIENT_ID_IN_USE, Code.ALREADY_EXISTS),
+            Map.entry(Reason.SUBSCRIPTION_IN_USE, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.NOT_OWNER, Code.FAILED_PRECONDITION),
             Map.entry(Reason.INTERNAL, Code.INTERNAL)));
 
     @ParameterizedTest
