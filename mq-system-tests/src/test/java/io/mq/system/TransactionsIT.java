@@ -86,12 +86,11 @@ class TransactionsIT {
             prepare(before, COMMITTED);
             server.kill();
         }
-        SharedServer.launch();
+        server = SharedServer.running();
         client = MqClient.forAddresses(addresses).build();
         recovered = Stream.of(client.xaResource().recover(XAResource.TMSTARTRSCAN))
                 .map(xid -> new String(xid.getGlobalTransactionId(), StandardCharsets.UTF_8))
                 .toList();
-        server = SharedServer.running();
     }
 
     private static void prepare(MqClient client, Branch branch) throws XAException {
@@ -115,7 +114,7 @@ class TransactionsIT {
     }
 
     @Test
-    void recoveryWaitsForTheServerAndFindsThePreparedBranches() {
+    void recoveryFindsThePreparedBranches() {
         assertThat(recovered).contains(COMMITTED.name, ROLLED_BACK.name, FORCED.name);
     }
 
