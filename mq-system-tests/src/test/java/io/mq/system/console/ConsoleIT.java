@@ -109,7 +109,7 @@ class ConsoleIT {
         "topics/orders/traffic, Next offset",
         "topics/orders/settings, Retention Default",
         "groups?search=billing, Queue orders",
-        "groups/billing, orders 1 1 0 0 0 1",
+        "groups/billing, orders 1 1 0 0 0 0 1",
         "groups/billing/messages, coffee",
         "groups/billing/why?offset=1, Show the message",
         "groups/billing/settings, Longest backoff",
