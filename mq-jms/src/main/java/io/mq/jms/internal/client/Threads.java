@@ -5,8 +5,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** Creates the provider's threads, which are all daemon threads. */
+/** Creates the provider's threads, which are all daemon threads, and waits for their work. */
 public final class Threads {
     private static final int IDLE_SECONDS = 10;
 
@@ -21,6 +22,21 @@ public final class Threads {
             thread.setContextClassLoader(loader);
             return thread;
         };
+    }
+
+    /** Waits on a monitor that the caller holds until the condition is true. Keeps the thread's interrupt status. */
+    public static void awaitUninterruptibly(Object monitor, BooleanSupplier condition) {
+        boolean isInterrupted = false;
+        while (!condition.getAsBoolean()) {
+            try {
+                monitor.wait();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns an executor that runs tasks in order, has no thread while idle, and drops tasks after its shutdown. */

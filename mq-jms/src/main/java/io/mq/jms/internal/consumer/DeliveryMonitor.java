@@ -1,5 +1,6 @@
 package io.mq.jms.internal.consumer;
 
+import io.mq.jms.internal.client.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -83,16 +84,6 @@ final class DeliveryMonitor {
     }
 
     synchronized void awaitUninterruptibly(BooleanSupplier condition) {
-        boolean isInterrupted = false;
-        while (!condition.getAsBoolean()) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitUninterruptibly(this, condition);
     }
 }

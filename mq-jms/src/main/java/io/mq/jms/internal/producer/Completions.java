@@ -65,17 +65,7 @@ final class Completions {
     }
 
     private synchronized void awaitAtMost(int count) {
-        boolean isInterrupted = false;
-        while (pending > count) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitUninterruptibly(this, () -> pending <= count);
     }
 
     synchronized void close() {
