@@ -40,6 +40,29 @@ class QueueReceiverTest extends WithRealBroker {
     }
 
     @Test
+    void messageThatIsLostInTransitReturnsBeforeLaterOnes() throws IOException {
+        publish("held");
+        try (Relay relay = new Relay(broker.port());
+                MqClient other = relay.client()) {
+            QueueReceiver receiver = other.receiver(receiving().lease(HOUR).build());
+            LeasedMessage held = next(receiver);
+            relay.dropResponses();
+            publish("lost");
+            eventually(() -> assertThat(queueStats().leased()).isEqualTo(2));
+            broker.stop();
+            relay.cut();
+            broker.start();
+            publish("later");
+
+            relay.resume();
+
+            assertThat(next(receiver).payloadText()).isEqualTo("lost");
+            assertThat(next(receiver).payloadText()).isEqualTo("later");
+            receiver.ackAsync(List.of(held)).join();
+        }
+    }
+
+    @Test
     void prefetchStopsAtTheMessageAndByteLimits() {
         QueueReceiver few = client.receiver(receiving().prefetch(2).build());
         QueueReceiver small = client.receiver(receiving().prefetchBytes(100).build());

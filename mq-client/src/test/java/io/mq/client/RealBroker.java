@@ -39,13 +39,28 @@ public final class RealBroker {
     }
 
     public void start() {
+        start("0");
+    }
+
+    void restartWithFullDisk() throws IOException {
+        stop();
+        start("1024GiB");
+    }
+
+    private void start(String freeBytesMin) {
         Map<String, String> settings = Map.of(
-                NodeSettings.DATA_DIR.key(), directory.toString(),
-                NodeSettings.ADDR.key(), "127.0.0.1:" + port,
-                NodeSettings.SHUTDOWN_GRACE.key(), "1s",
-                LimitSettings.MESSAGE_BYTES_MAX.key(), "64KiB",
-                StorageSettings.JOURNAL_FILE_BYTES.key(), "4MiB",
-                StorageSettings.FREE_BYTES_MIN.key(), "0");
+                NodeSettings.DATA_DIR.key(),
+                directory.toString(),
+                NodeSettings.ADDR.key(),
+                "127.0.0.1:" + port,
+                NodeSettings.SHUTDOWN_GRACE.key(),
+                "1s",
+                LimitSettings.MESSAGE_BYTES_MAX.key(),
+                "64KiB",
+                StorageSettings.JOURNAL_FILE_BYTES.key(),
+                "4MiB",
+                StorageSettings.FREE_BYTES_MIN.key(),
+                freeBytesMin);
         Configuration all = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         broker = Broker.open(BrokerConfig.from(all), BrokerPlatform.real(BrokerListener.NONE), ignored -> checkpoints);
         NodeTls tls = NodeTls.from(all, NodeFiles.certificates(all, new HostAndPort("127.0.0.1", port)));

@@ -64,6 +64,22 @@ class TransactionTest extends WithRealBroker {
     }
 
     @Test
+    void commitsThatAFullDiskRefusesUseOnlyOneAttempt() throws IOException {
+        publish("a", "b");
+        QueueReceiver receiver = client.receiver(receiving().build());
+        broker.restartWithFullDisk();
+
+        for (int i = 0; i < 2; i++) {
+            Transaction transaction = client.transaction();
+            transaction.ack(next(receiver));
+            transaction.send(OUT, RECEIPT);
+            assertFails("DISK_FULL", transaction::commit);
+        }
+
+        assertThat(remaining(receiver)).containsExactly("a#2", "b#1");
+    }
+
+    @Test
     void timeoutRollsBackAndReturnsMessagesThatAreAddedLater() {
         publish("a");
         QueueReceiver receiver = client.receiver(receiving().build());

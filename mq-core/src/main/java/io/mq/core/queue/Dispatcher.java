@@ -118,6 +118,10 @@ final class Dispatcher {
         });
     }
 
+    Topic topic() {
+        return topic;
+    }
+
     /** Runs a task, followed by a step, once this node has applied the topic's acknowledged changes. */
     void whenCaughtUp(Runnable task) {
         var unused = context.host().nearlyCaughtUp(topic).thenRunAsync(task, serialExecutor);

@@ -16,6 +16,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,8 @@ final class LeasePlanner {
 
     /** Whether a member had credit left after the last round, but no matching message. */
     private boolean wantsMore;
+
+    private long turns;
 
     /** A submitted command. Its demands are for the {@code chosen} members, in the same order. */
     record Proposal(
@@ -129,9 +132,16 @@ final class LeasePlanner {
 
         private CompletableFuture<List<List<Granted>>> submit(Admission admission) {
             scan = new SelectionScan(context, topic, backlog, backlog.lookahead(admission));
-            for (Selection selection : competitors.keySet()) {
+            List<SelectionIndex> inTurn = competitors.keySet().stream()
+                    .map(indexes::get)
+                    .sorted(Comparator.comparingLong(index -> index.lastTurn))
+                    .toList();
+            for (SelectionIndex index : inTurn) {
+                if (scan.hasBudget()) {
+                    index.lastTurn = ++turns;
+                }
                 try {
-                    indexes.get(selection).advance(scan, context.state().filter(queue.group()));
+                    index.advance(scan, context.state().filter(queue.group()));
                 } catch (SegmentNotCachedException e) {
                     miss = e;
                 }
@@ -168,7 +178,11 @@ final class LeasePlanner {
             // Further messages may have returned before the chooser took the lock.
             index.invalidateReturned();
             boolean isBehind = index.isBehind(scan);
-            if (messagesLeft == 0 || (isBehind && selection.isByPriority())) {
+            int partition = queue.partition().partition();
+            // This round's command returns the due messages to the queue. Later messages must not overtake them.
+            boolean awaitsTimeouts = summary.isDue() && !member.timeoutsProcessed.get(partition);
+            member.timeoutsProcessed.set(partition);
+            if (awaitsTimeouts || messagesLeft == 0 || (isBehind && selection.isByPriority())) {
                 return;
             }
             long waiting = unread + summary.ready() + summary.blocked();
@@ -178,9 +192,6 @@ final class LeasePlanner {
                     demand, retries, index.matches, key -> index.mayStartKey(member, key), selection.hasKeyAffinity());
             boolean isIsolated = result.stop() == Stop.SUSPECT || result.stop() == Stop.LAST_ATTEMPT;
             wantsMore |= result.stop() == Stop.NO_MATCH && !isBehind;
-            int partition = queue.partition().partition();
-            boolean awaitsTimeouts = summary.isDue() && !member.timeoutsProcessed.get(partition);
-            member.timeoutsProcessed.set(partition);
             if (!result.choices().isEmpty()) {
                 chosen.add(credit);
                 demands.add(demand.of(result.choices()));
@@ -188,7 +199,7 @@ final class LeasePlanner {
                 index.assignKeys(member, result.keys());
             } else if (isIsolated && member.isExemptFromIsolation(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
                 serve(chooser, credit.holdingNothing());
-            } else if (isIsolated || (!isBehind && !awaitsTimeouts && hasSeenAll())) {
+            } else if (isIsolated || (!isBehind && hasSeenAll())) {
                 member.exhaustedPartitions.set(partition);
             }
         }

@@ -3,12 +3,14 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
+import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
 import io.mq.core.storage.SegmentNotCachedException;
@@ -22,6 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
 public final class Membership extends Member {
@@ -105,6 +111,51 @@ public final class Membership extends Member {
         dispatcher = serving;
     }
 
+    public long streamId() {
+        return id;
+    }
+
+    /**
+     * Ends the consumer's previous stream, and expires the leases that never reached the consumer. They are not
+     * released, because a message that breaks every stream must use up its attempts. If the future fails, the leases
+     * expire by themselves.
+     *
+     * @param heldTokens a token from each leased batch that the consumer still holds
+     */
+    public CompletableFuture<?> replace(long previousStreamId, List<String> heldTokens) {
+        Bounds.require("held_tokens", heldTokens.size(), 0, QueueContext.MESSAGES_MAX);
+        Topic topic = dispatcher.topic();
+        Set<Long> held = heldTokens.stream()
+                .map(token -> Token.parse(token, topic).leaseId())
+                .collect(Collectors.toSet());
+        Predicate<Lease> isLost = lease -> lease.memberId() == previousStreamId && !held.contains(lease.id());
+        dispatcher.end(
+                member -> member.id == previousStreamId,
+                BrokerException.notLeading("the consumer has replaced this stream; use the new one"));
+        return context.host()
+                .nearlyCaughtUp(topic)
+                .thenComposeAsync(
+                        done -> expire(topic, isLost), context.delivery().executor());
+    }
+
+    private CompletableFuture<?> expire(Topic topic, Predicate<Lease> which) {
+        return QueueContext.all(IntStream.range(0, topic.partitions())
+                .mapToObj(partition -> backlog(topic, partition))
+                .flatMap(Optional::stream)
+                .map(backlog -> context.settleAll(
+                        topic,
+                        backlog.id(),
+                        backlog.leasedUnder(which).stream()
+                                .map(item -> settlement(item, SettlementAction.RENEW, Duration.ZERO))
+                                .toList()))
+                .toList());
+    }
+
+    private static MessageSettlement settlement(Item leased, SettlementAction action, Duration delay) {
+        return new MessageSettlement(
+                leased.offset(), leased.lease().orElseThrow().id(), action, Optional.of(delay), "");
+    }
+
     /** Signals that the worker can accept more messages. */
     public void resume() {
         dispatcher.wake();
@@ -148,12 +199,8 @@ public final class Membership extends Member {
                 backlog.id(),
                 backlog.leasedUnder(lease -> lease.memberId() == id).stream()
                         .filter(item -> !isGone || item.time() > graceEnd)
-                        .map(item -> new MessageSettlement(
-                                item.offset(),
-                                item.lease().orElseThrow().id(),
-                                isGone ? SettlementAction.RENEW : SettlementAction.RELEASE,
-                                Optional.of(GRACE),
-                                ""))
+                        .map(item ->
+                                settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, GRACE))
                         .toList());
     }
 

@@ -17,6 +17,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -118,10 +119,17 @@ record QueueContext(
 
     /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
     void settleInBackground(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        var unused = settleAll(topic, queue, settlements);
+    }
+
+    /** Submits any number of settlements, in as many commands as they need. */
+    CompletableFuture<Void> settleAll(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        List<CompletableFuture<?>> commands = new ArrayList<>();
         for (int from = 0; from < settlements.size(); from += MESSAGES_MAX) {
-            var unused =
-                    settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX)));
+            commands.add(
+                    settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX))));
         }
+        return CompletableFuture.allOf(commands.toArray(CompletableFuture<?>[]::new));
     }
 
     <R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) {

@@ -45,6 +45,9 @@ final class SelectionIndex {
 
     final RankedOffsets matches = new RankedOffsets();
 
+    /** Indexes take turns at a scan's budget, so that long searches do not starve the other members. */
+    long lastTurn;
+
     /** The messages before the cursor that have returned to the queue, and must be tested again. */
     private final RankedOffsets retests = new RankedOffsets();
 

@@ -5,6 +5,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Membership;
 import io.mq.core.queue.Membership.LeaveReason;
 import io.mq.core.session.Session;
 import io.mq.grpc.flow.ConsumerCredit;
@@ -16,6 +17,7 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Drained;
+import io.mq.proto.PreviousStream;
 import io.mq.proto.Settlement;
 import java.util.List;
 import java.util.Map;
@@ -158,19 +160,42 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     @Override
-    void joined() {
-        call.onNext(RawResponse.of(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0)));
+    void joined(Membership member) {
+        ConsumeResponse.Builder ready =
+                ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0).toBuilder();
+        ready.getReadyBuilder().setStreamId(member.streamId());
+        sendResponse(ready);
         heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
             if (!hasEnded() && call.isReady()) {
                 call.onNext(ConsumeMessages.heartbeat(Map.of()));
             }
         }));
-        hasJoined.complete(null);
+        if (init.hasPreviousStream()) {
+            replace(init.getPreviousStream(), member);
+        } else {
+            hasJoined.complete(null);
+        }
+    }
+
+    /** Only deliveries wait for the result, because the consumer must be able to renew its leases at once. */
+    private void replace(PreviousStream previous, Membership member) {
+        init = init.toBuilder().clearPreviousStream().build();
+        try {
+            var unused = member.replace(previous.getStreamId(), previous.getHeldTokensList())
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                hasJoined.complete(null);
+                                resume();
+                            },
+                            loop);
+        } catch (RuntimeException e) {
+            fail(e);
+        }
     }
 
     @Override
     long credit() {
-        if (isHalfClosed) {
+        if (isHalfClosed || !hasJoined.isDone()) {
             return 0;
         }
         if (init.getPrefetch() > 0) {

@@ -69,7 +69,7 @@ abstract class WorkerCall<A> implements Worker {
     abstract void send(List<LeasedMessage> messages, LeasedBatch leasedBatch);
 
     /** Called when the worker has joined the group, before the first message is sent. */
-    void joined() {}
+    void joined(Membership member) {}
 
     void ended() {}
 
@@ -84,7 +84,7 @@ abstract class WorkerCall<A> implements Worker {
                                 newMembership.leave(leaveReason);
                             } else {
                                 membership = newMembership;
-                                joined();
+                                joined(membership);
                                 resume();
                             }
                         },

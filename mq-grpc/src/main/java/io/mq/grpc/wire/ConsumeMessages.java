@@ -56,6 +56,7 @@ public final class ConsumeMessages {
                 "selector",
                 "applies only to queue groups; set the group's filter instead");
         require(!init.getKeyAffinity(), "key_affinity", "applies only to queue groups; leave it unset");
+        require(!init.hasPreviousStream(), "previous_stream", "applies only to queue groups; leave it unset");
         require(!init.getPriorityOrder(), "priority_order", "applies only to queue groups; leave it unset");
         var start = StartPositions.of("start", init.getStart());
         String coordinator = RequestAddress.of(init).coordinatorKey();

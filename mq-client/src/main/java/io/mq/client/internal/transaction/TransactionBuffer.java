@@ -1,6 +1,7 @@
 package io.mq.client.internal.transaction;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status.Code;
 import io.mq.batch.Record;
 import io.mq.client.MqException;
 import io.mq.client.internal.support.Errors;
@@ -116,7 +117,12 @@ final class TransactionBuffer {
 
     /** Empties the buffer, and has the acked messages redelivered. */
     void rolledBack(MqException why) {
-        acks.rolledBack();
+        // ABORTED stands for a rollback, a timeout or a conflict, which the messages may have caused.
+        if (why.code() != Code.ABORTED && TransactionCalls.isWorthRepeating(why)) {
+            acks.serverRefused();
+        } else {
+            acks.rolledBack();
+        }
         spans.forEach(span -> span.failed(why));
         spans.clear();
         publishes.clear();

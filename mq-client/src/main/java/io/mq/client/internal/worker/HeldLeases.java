@@ -10,8 +10,11 @@ import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class HeldLeases implements Settler.Owner {
 
-    private static final Settlement RELEASE = SettleException.release().settlement();
+    static final Settlement RELEASE = SettleException.release().settlement();
 
     private final WorkerSession session;
     private final Settler settler;
@@ -52,8 +55,9 @@ final class HeldLeases implements Settler.Owner {
         Duration length = Times.of(leased.getLease());
         long now = System.nanoTime();
         List<Lease> received = new ArrayList<>(leased.getMessagesCount());
+        long first = arrived;
         for (io.mq.proto.Message message : leased.getMessagesList()) {
-            received.add(new Lease(session, message, arrived++, length, now));
+            received.add(new Lease(session, message, arrived++, first, length, now));
         }
         held.addAll(received);
         return received;
@@ -79,6 +83,13 @@ final class HeldLeases implements Settler.Owner {
 
     List<Lease> unsettled() {
         return held.stream().filter(lease -> lease.settlement == null).toList();
+    }
+
+    /** Returns one token from each server response of which a lease is still held. */
+    Collection<String> tokenOfEachResponse() {
+        Map<Long, String> tokens = new HashMap<>();
+        held.forEach(lease -> tokens.putIfAbsent(lease.firstOfResponse, lease.token));
+        return tokens.values();
     }
 
     /** Returns whether any settlement is waiting for its response. */

@@ -44,6 +44,9 @@ public final class Lease {
     /** The sequence number of this lease within the worker, in order of arrival. */
     final long number;
 
+    /** The number of the first lease in the server response that brought this one. */
+    final long firstOfResponse;
+
     /**
      * The lease of the next message with the same key, among the messages that arrived in one server response. Null if
      * there is none. Set before any listener thread sees this lease.
@@ -73,11 +76,18 @@ public final class Lease {
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
-    Lease(WorkerSession session, io.mq.proto.Message leased, long number, Duration length, long nowNanos) {
+    Lease(
+            WorkerSession session,
+            io.mq.proto.Message leased,
+            long number,
+            long firstOfResponse,
+            Duration length,
+            long nowNanos) {
         this.session = session;
         this.message = new LeasedMessage(leased, this);
         this.token = leased.getToken();
         this.number = number;
+        this.firstOfResponse = firstOfResponse;
         this.length = length;
         this.endNanos = nowNanos + length.toNanos();
     }

@@ -36,6 +36,9 @@ public final class ReceiverSession extends WorkerSession {
     /** How long a poll waits for the server's confirmation after its own timeout has passed. */
     private static final Duration DRAIN_GRACE = Duration.ofSeconds(1);
 
+    /** Keeps an application from retrying a refused commit in a tight loop. */
+    private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMillis(500);
+
     private final PrefetchBuffer buffer;
     private final Settlement redelivery;
     private final boolean hasSelector;
@@ -46,6 +49,9 @@ public final class ReceiverSession extends WorkerSession {
     private volatile Runnable onAvailable = () -> {};
     private boolean isRewinding;
     private boolean isDraining;
+
+    /** The number of pauses after refused commits that are in progress. */
+    private int pauses;
 
     /** The drain request that the drain in flight will complete, or 0. */
     private long drain;
@@ -235,6 +241,25 @@ public final class ReceiverSession extends WorkerSession {
         redeliver(unsettled);
     }
 
+    /**
+     * A server that refuses every commit must not turn the whole queue into dead letters. Only a message's first attempt
+     * counts, so that the application recognizes the redelivery.
+     */
+    @Override
+    void onServerRefused(List<Lease> unsettled) {
+        rewind(() -> {
+            unsettled.stream()
+                    .filter(leases::isUnsettled)
+                    .forEach(lease ->
+                            leases.settle(lease, lease.message.attempt() == 1 ? redelivery : HeldLeases.RELEASE));
+            pauses++;
+            ClientLoop.Timer unused = connection.loop().after(PAUSE_AFTER_REFUSAL, () -> {
+                pauses--;
+                advance();
+            });
+        });
+    }
+
     /** A server before 0.4 would ignore the selector. It refuses a drain, so the receiver fails before any delivery. */
     @Override
     void onOpened() {
@@ -311,7 +336,7 @@ public final class ReceiverSession extends WorkerSession {
             return;
         }
         isRewinding = isRewinding && leases.isReturning();
-        if (isRewinding || closing) {
+        if (isRewinding || closing || pauses > 0) {
             return;
         }
         // Read the request first, so that the credit includes the demand of the poll that made it.

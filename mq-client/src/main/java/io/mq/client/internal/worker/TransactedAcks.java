@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** The leases that one transaction acks. Their sessions keep renewing them until it ends. Not thread-safe. */
 public final class TransactedAcks {
@@ -60,9 +61,18 @@ public final class TransactedAcks {
 
     /** Has the messages redelivered. This is safe if the outcome is unknown, because a nack cannot undo an ack. */
     public void rolledBack() {
+        end(WorkerSession::onRolledBack);
+    }
+
+    /** Like {@link #rolledBack}, for a failure that the messages did not cause. */
+    public void serverRefused() {
+        end(WorkerSession::onServerRefused);
+    }
+
+    private void end(BiConsumer<WorkerSession, List<Lease>> redeliver) {
         bySession.forEach((session, leases) -> {
             leases.forEach(lease -> lease.enlistment = Enlistment.ROLLED_BACK);
-            session.onRolledBack(leases);
+            redeliver.accept(session, leases);
         });
         bySession.clear();
     }

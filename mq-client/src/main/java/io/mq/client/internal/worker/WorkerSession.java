@@ -14,10 +14,12 @@ import io.mq.client.internal.support.Times;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeResponse;
+import io.mq.proto.PreviousStream;
 import io.mq.proto.ReceiveResponse;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +46,9 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
      */
     private static final int CHECKS_PER_LEASE = 6;
 
+    /** The server's limit. A worker that holds more leaves its lost leases to expire. */
+    private static final int HELD_TOKENS_MAX = 1000;
+
     final Connection connection;
     final ReconnectingStream<ConsumeCall> stream;
     final HeldLeases leases;
@@ -51,6 +56,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private final ConsumeInit.Builder init;
     private final HeartbeatMonitor heartbeatMonitor;
+    private ConsumeReady lastReady = ConsumeReady.getDefaultInstance();
 
     /** The shortest lease duration that the server has granted, or null before the first message. */
     private Duration shortestLease;
@@ -91,6 +97,9 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     /** Called on any thread when a transaction has rolled back. The list is empty if the server did the nacks. */
     void onRolledBack(List<Lease> unsettled) {}
 
+    /** Called instead of {@link #onRolledBack} if the cause is the server's condition, such as a full disk. */
+    void onServerRefused(List<Lease> unsettled) {}
+
     /** Runs after every event. Sends pending settlements and credit, and finishes a close once no leases remain. */
     abstract void advance();
 
@@ -114,7 +123,14 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     @Override
     public void start(ConsumeCall call) {
-        call.start(init.build());
+        ConsumeInit.Builder request = init.clone();
+        Collection<String> tokens = leases.tokenOfEachResponse();
+        if (lastReady.hasStreamId() && tokens.size() <= HELD_TOKENS_MAX) {
+            request.setPreviousStream(PreviousStream.newBuilder()
+                    .setStreamId(lastReady.getStreamId())
+                    .addAllHeldTokens(tokens));
+        }
+        call.start(request.build());
     }
 
     /**
@@ -146,6 +162,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     }
 
     private void opened(ConsumeReady ready) {
+        lastReady = ready;
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
