@@ -35,6 +35,9 @@ public final class MqXaResource implements XAResource {
     /** The branch with which this resource is associated, or null. */
     private volatile XaBranch active;
 
+    /** The branch that this resource has ended last, or null. */
+    private BranchId ended;
+
     private volatile Duration timeout = Transactions.DEFAULT_TIMEOUT;
 
     MqXaResource(ResourceManager manager) {
@@ -51,7 +54,8 @@ public final class MqXaResource implements XAResource {
         BranchId id = BranchId.of(xid);
         requireFlags(
                 flags == TMNOFLAGS || flags == TMJOIN || flags == TMRESUME, flags, "TMNOFLAGS, TMJOIN or TMRESUME");
-        if (active != null) {
+        // A rollback from another thread may have completed the branch without ending this association.
+        if (active != null && !manager.isComplete(active.id())) {
             throw XaErrors.of(
                     XAException.XAER_PROTO,
                     "the resource is associated with branch " + active.id() + "; call end first");
@@ -77,9 +81,13 @@ public final class MqXaResource implements XAResource {
             active = null;
         } else if (flags == TMSUSPEND && suspended.containsKey(id)) {
             throw XaErrors.of(XAException.XAER_PROTO, "branch " + id + " is already suspended");
+        } else if (flags != TMSUSPEND && id.equals(ended) && !suspended.containsKey(id)) {
+            // Narayana ends a joined resource again after delisting it, and would log an error for each transaction.
+            branch = manager.require(id);
         } else {
             branch = takeSuspended(id);
         }
+        ended = id;
         if (flags == TMFAIL) {
             branch.work().tryRollBack();
             return;

@@ -170,6 +170,8 @@ class InboundTest extends WithAdapter {
         assertThatThrownBy(this::deploy).hasMessageContaining("'jms/missing', which JNDI cannot find");
         spec.setMaxSession(0);
         assertThatThrownBy(this::deploy).hasMessage("maxSession is 0, expected 1 to 1000");
+        spec.setMaxSessions(1001);
+        assertThatThrownBy(this::deploy).hasMessageContaining("maxSession is 1001");
         spec.setAcknowledgeMode("Client-acknowledge");
         assertThatThrownBy(this::deploy).hasMessageContaining("expected Auto-acknowledge");
         assertThatThrownBy(() -> spec.setUrl("localhost:1?colour=red")).hasMessageContaining("no option 'colour'");

@@ -163,6 +163,15 @@ public final class MqActivationSpec extends ConnectionProperties implements Acti
         this.maxSession = maxSession;
     }
 
+    public Integer getMaxSessions() {
+        return maxSession;
+    }
+
+    /** ActiveMQ Classic's name. Payara only warns of an unknown property, so a bean would lose its strict order. */
+    public void setMaxSessions(Integer maxSessions) {
+        setMaxSession(maxSessions);
+    }
+
     public Boolean getShareSubscriptions() {
         return shareSubscriptions;
     }

@@ -1,5 +1,6 @@
 package io.mq.client.internal.connection;
 
+import io.grpc.Context;
 import io.mq.client.MqException;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
@@ -8,7 +9,10 @@ import io.mq.shaded.io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** A unary call that is safe to repeat, and is retried while the server is unavailable or busy. */
+/**
+ * A unary call that is safe to repeat, and is retried while the server is unavailable or busy. Each attempt sees the
+ * values of the caller's gRPC context, but not its cancellation, which would look like a lost response.
+ */
 public final class IdempotentCall<Q, A> {
 
     private final Connection connection;
@@ -16,6 +20,7 @@ public final class IdempotentCall<Q, A> {
     private final Q request;
     private final BooleanSupplier mayRetry;
     private final Backoff backoff;
+    private final Context context = Context.current().fork();
     private final CompletableFuture<A> result = new CompletableFuture<>();
 
     private IdempotentCall(Connection connection, MethodDescriptor<Q, A> method, Q request, BooleanSupplier mayRetry) {
@@ -52,6 +57,10 @@ public final class IdempotentCall<Q, A> {
     }
 
     private void attempt(boolean mayHaveSucceeded) {
+        context.run(() -> send(mayHaveSucceeded));
+    }
+
+    private void send(boolean mayHaveSucceeded) {
         var unused = Unary.callInternally(connection, method, request).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);

@@ -1,5 +1,6 @@
 package io.mq.jms.internal.client;
 
+import io.grpc.Context;
 import io.mq.client.MqClient;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
@@ -59,10 +60,16 @@ public final class Reachability {
 
     /** Any user may list topics, and the prefix keeps the response empty. */
     private CompletableFuture<?> probe() {
-        return client.admin().listTopics("jms.connection-check", "").whenComplete((page, failure) -> {
-            hasFailed = failure != null;
-            validUntilNanos = System.nanoTime() + (failure == null ? VALIDITY.toNanos() : 0);
-        });
+        // All connections share the result, so one caller's cancelled gRPC context must not decide it.
+        Context caller = Context.ROOT.attach();
+        try {
+            return client.admin().listTopics("jms.connection-check", "").whenComplete((page, failure) -> {
+                hasFailed = failure != null;
+                validUntilNanos = System.nanoTime() + (failure == null ? VALIDITY.toNanos() : 0);
+            });
+        } finally {
+            Context.ROOT.detach(caller);
+        }
     }
 
     /** Reports each outage once to the watcher, which must not block. */

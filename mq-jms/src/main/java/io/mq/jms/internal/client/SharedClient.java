@@ -45,7 +45,8 @@ public final class SharedClient {
 
     private final Options options;
     private final MqClient client;
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Threads.named("mq-jms-timer"));
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(1, Threads.detached("mq-jms-timer"));
     private final Publisher publisher;
     private final ReceiverClients receivers;
     private final Reachability reachability;
@@ -84,7 +85,7 @@ public final class SharedClient {
 
     private static SharedClient findOrCreate(Options key) throws JMSException {
         for (SharedClient shared : OPEN) {
-            if (shared.references < CONNECTIONS_MAX && shared.options.equals(key)) {
+            if (shared.references - shared.branches.size() < CONNECTIONS_MAX && shared.options.equals(key)) {
                 return shared;
             }
         }
@@ -101,6 +102,7 @@ public final class SharedClient {
         MqClient.Builder builder = MqClient.forAddresses(options.addresses())
                 .deadline(options.millis(Option.REQUEST_TIMEOUT_MILLIS))
                 .transactionBytesMax(options.number(Option.TRANSACTION_BYTES_MAX))
+                .threadFactory(Threads.detached("mq-client-callbacks"))
                 .callbackExecutor(Runnable::run);
         if (options.text(Option.CA_FILE) != null) {
             builder.tls(Path.of(options.text(Option.CA_FILE)));
@@ -123,7 +125,7 @@ public final class SharedClient {
         if (options.flag(Option.ALLOW_PLAIN_TEXT_SIGN_IN)) {
             builder.allowPlainTextSignIn();
         }
-        return builder.build();
+        return Threads.callDetached(builder::build);
     }
 
     public MqClient client() {

@@ -1,11 +1,15 @@
 package io.mq.jms.internal.client;
 
+import java.security.PrivilegedAction;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Creates the provider's threads, which are all daemon threads, and waits for their work. */
 public final class Threads {
@@ -24,6 +28,32 @@ public final class Threads {
         };
     }
 
+    /**
+     * Returns a factory for threads that may outlive the application that starts them. A thread would otherwise retain
+     * that application through its context class loader, inherited thread locals and access control context.
+     */
+    @SuppressWarnings("removal") // Before Java 24, only doPrivileged keeps the callers out of that context.
+    public static ThreadFactory detached(String name) {
+        return task -> java.security.AccessController.doPrivileged((PrivilegedAction<Thread>) () -> {
+            Thread thread = new Thread(null, task, name, 0, false);
+            thread.setDaemon(true);
+            thread.setContextClassLoader(Threads.class.getClassLoader());
+            return thread;
+        });
+    }
+
+    /** Runs a task on a detached thread and waits for it, so that the threads that it starts are detached too. */
+    static <T> T callDetached(Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            task,
+                            work -> detached("mq-jms-start").newThread(work).start())
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
     /** Waits on a monitor that the caller holds until the condition is true. Keeps the thread's interrupt status. */
     public static void awaitUninterruptibly(Object monitor, BooleanSupplier condition) {
         boolean isInterrupted = false;
@@ -40,14 +70,14 @@ public final class Threads {
     }
 
     /** Returns an executor that runs tasks in order, has no thread while idle, and drops tasks after its shutdown. */
-    public static ExecutorService serial(String name) {
+    public static ExecutorService serial(ThreadFactory threads) {
         return new ThreadPoolExecutor(
                 0,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                named(name),
+                threads,
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 }

@@ -37,13 +37,17 @@ public class MqConnection implements QueueConnection, TopicConnection {
     final ConnectionScope scope;
     private final Domain domain;
     private final Set<MqSession> sessions = ConcurrentHashMap.newKeySet();
-    private final ExecutorService reports = Threads.serial("mq-jms-exceptions");
+    private final ExecutorService reports = Threads.serial(Threads.detached("mq-jms-exceptions"));
     private final ExceptionListener reporter = this::report;
 
     /** Guards the changes of state. Not the connection itself, which an application may lock. */
     private final Object lock = new Object();
 
     private volatile ExceptionListener exceptionListener;
+
+    /** The context class loader of the application that has set the listener. */
+    private volatile ClassLoader listenerLoader;
+
     private boolean isUsed;
     private boolean isStarted;
     private boolean isClosing;
@@ -143,9 +147,11 @@ public class MqConnection implements QueueConnection, TopicConnection {
         return new MqMetaData();
     }
 
+    /** Fails if the connection is lost for good, because pooled-jms validates a connection with this call. */
     @Override
     public ExceptionListener getExceptionListener() throws JMSException {
         requireOpen();
+        scope.requireIntact();
         return exceptionListener;
     }
 
@@ -154,6 +160,7 @@ public class MqConnection implements QueueConnection, TopicConnection {
     public void setExceptionListener(ExceptionListener listener) throws JMSException {
         synchronized (lock) {
             requireOpen();
+            listenerLoader = listener == null ? null : Thread.currentThread().getContextClassLoader();
             exceptionListener = listener;
             scope.shared().reachability().watch(reporter);
         }
@@ -168,6 +175,7 @@ public class MqConnection implements QueueConnection, TopicConnection {
                         "A connection without an ExceptionListener has a problem: {0}",
                         failure.getMessage());
             } else if (!isClosed) {
+                Thread.currentThread().setContextClassLoader(listenerLoader);
                 listener.onException(failure);
             }
         });

@@ -39,7 +39,7 @@ public final class ConnectionScope {
     private final ExceptionListener failures;
 
     /** Releases claims that must outlive their consumers. */
-    private final ExecutorService cleanup = Threads.serial("mq-jms-cleanup");
+    private final ExecutorService cleanup = Threads.serial(Threads.detached("mq-jms-cleanup"));
 
     /** Null until the first claim, so a connection that only uses queues leaves no trace in the broker. */
     private ConnectionRecord record;

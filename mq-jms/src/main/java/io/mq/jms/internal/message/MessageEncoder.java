@@ -24,11 +24,7 @@ public final class MessageEncoder {
     private MessageEncoder() {}
 
     /** Returns a snapshot of the message. The producer must already have set the header fields. */
-    public static io.mq.client.Message encode(Message message) throws JMSException {
-        return io.mq.client.Message.of(toRecord(message));
-    }
-
-    static Record toRecord(Message message) throws JMSException {
+    public static Record toRecord(Message message) throws JMSException {
         MqMessage content = message instanceof MqMessage own ? own : ForeignMessages.copyContent(message);
         Map<String, Object> properties = content.properties;
         List<Header> headers = new ArrayList<>(USUAL_HEADERS + properties.size());

@@ -7,6 +7,7 @@ import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
+import java.lang.reflect.Proxy;
 
 /** Deserializes one body, within the allow-list, the JVM's own filter and limits on stack and heap. */
 final class ObjectReader {
@@ -68,6 +69,21 @@ final class ObjectReader {
                         type.getName(), false, Thread.currentThread().getContextClassLoader());
             } catch (ClassNotFoundException e) {
                 return super.resolveClass(type);
+            }
+        }
+
+        @Override
+        @SuppressWarnings("deprecation") // The stream needs the class itself, not an instance.
+        protected Class<?> resolveProxyClass(String[] names) throws IOException, ClassNotFoundException {
+            ClassLoader loader = Thread.currentThread().getContextClassLoader();
+            try {
+                Class<?>[] interfaces = new Class<?>[names.length];
+                for (int i = 0; i < names.length; i++) {
+                    interfaces[i] = Class.forName(names[i], false, loader);
+                }
+                return Proxy.getProxyClass(loader, interfaces);
+            } catch (ClassNotFoundException | IllegalArgumentException e) {
+                return super.resolveProxyClass(names);
             }
         }
     }

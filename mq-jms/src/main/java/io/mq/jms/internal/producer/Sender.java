@@ -1,5 +1,6 @@
 package io.mq.jms.internal.producer;
 
+import io.mq.batch.Record;
 import io.mq.client.Transaction;
 import io.mq.jms.MqDestination;
 import io.mq.jms.internal.client.JmsErrors;
@@ -24,12 +25,20 @@ import java.util.function.Supplier;
 public final class Sender {
     /** Properties that instruct Artemis or ActiveMQ, with advice. Ignoring one would silently change the delivery. */
     private static final Map<String, String> FOREIGN_INSTRUCTIONS = Map.of(
-            "_AMQ_SCHED_DELIVERY", "use setDeliveryDelay",
-            "AMQ_SCHEDULED_DELAY", "use setDeliveryDelay",
-            "AMQ_SCHEDULED_REPEAT", "send each repetition with setDeliveryDelay",
-            "AMQ_SCHEDULED_CRON", "send each repetition with setDeliveryDelay",
-            "_AMQ_DUPL_ID", "remove it, and detect duplicates in the consumer",
-            "_AMQ_LVQ_NAME", "remove it, and skip outdated values in the consumer");
+            "_AMQ_SCHED_DELIVERY",
+            "use setDeliveryDelay",
+            "AMQ_SCHEDULED_DELAY",
+            "use setDeliveryDelay",
+            "AMQ_SCHEDULED_PERIOD",
+            "send each repetition with setDeliveryDelay",
+            "AMQ_SCHEDULED_REPEAT",
+            "send each repetition with setDeliveryDelay",
+            "AMQ_SCHEDULED_CRON",
+            "send each repetition with setDeliveryDelay",
+            "_AMQ_DUPL_ID",
+            "remove it, and detect duplicates in the consumer",
+            "_AMQ_LVQ_NAME",
+            "remove it, and skip outdated values in the consumer");
 
     private final ConnectionScope scope;
     private final Supplier<Optional<Transaction>> transaction;
@@ -50,27 +59,28 @@ public final class Sender {
         }
         long now = System.currentTimeMillis();
         options.stamp(message, to, now);
-        var encoded = encode(message, destination);
+        Record record = encode(message);
+        var plain = io.mq.client.Message.of(record);
+        var encoded =
+                destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
         Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());
         if (listener == null) {
             scope.resolver().using(destination, topic -> JmsErrors.await(submit(topic, encoded, due, false)));
         } else {
-            completions.add(
-                    scope.resolver().using(destination, topic -> submit(topic, encoded, due, true)), message, listener);
+            completions.awaitRoom();
+            var sent = scope.resolver().using(destination, topic -> submit(topic, encoded, due, true));
+            completions.add(sent, message, record.heapBytes(), listener);
         }
     }
 
-    private io.mq.client.Message encode(Message message, MqDestination destination) throws JMSException {
+    private static Record encode(Message message) throws JMSException {
         for (var instruction : FOREIGN_INSTRUCTIONS.entrySet()) {
             if (message.propertyExists(instruction.getKey())) {
                 throw new MessageFormatException(
                         "mq does not support the property " + instruction.getKey() + "; " + instruction.getValue());
             }
         }
-        var encoded = MessageEncoder.encode(message);
-        return destination instanceof Topic
-                ? encoded.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin())
-                : encoded;
+        return MessageEncoder.toRecord(message);
     }
 
     private CompletableFuture<Void> submit(

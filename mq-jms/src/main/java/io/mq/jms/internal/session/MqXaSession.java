@@ -1,6 +1,7 @@
 package io.mq.jms.internal.session;
 
 import io.mq.client.Transaction;
+import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.destination.ConnectionScope;
 import jakarta.jms.JMSException;
 import jakarta.jms.QueueSession;
@@ -50,6 +51,13 @@ public final class MqXaSession extends MqSession implements XAQueueSession, XATo
     @Override
     public TopicSession getTopicSession() throws JMSException {
         return getSession();
+    }
+
+    /** Fails when a send would fail after a timeout, because pooled-jms validates a session with this call. */
+    @Override
+    public boolean getTransacted() throws JMSException {
+        JmsErrors.run(this::transaction);
+        return super.getTransacted();
     }
 
     @Override

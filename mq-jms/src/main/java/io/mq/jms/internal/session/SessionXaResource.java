@@ -20,7 +20,7 @@ final class SessionXaResource implements XAResource {
     private final Options options;
     private final MqXaResource resource;
 
-    /** The latest association, or null. */
+    /** The active or suspended association, or null. */
     private volatile Association association;
 
     /** The thread whose branch another thread has rolled back, until the next branch starts. Otherwise null. */
@@ -66,12 +66,11 @@ final class SessionXaResource implements XAResource {
     @Override
     public void end(Xid xid, int flags) throws XAException {
         Association latest = association;
-        if (flags == TMFAIL
-                && xid != null
-                && latest != null
-                && latest.thread != Thread.currentThread()
-                && latest.branch.equals(key(xid))) {
-            timedOut = latest.thread;
+        if (flags != TMSUSPEND && xid != null && latest != null && latest.branch.equals(key(xid))) {
+            association = null;
+            if (flags == TMFAIL && latest.thread != Thread.currentThread()) {
+                timedOut = latest.thread;
+            }
         }
         resource.end(xid, flags);
     }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageFormatException;
 import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,6 +74,34 @@ class ObjectMessageTest {
         assertThatThrownBy(() -> received.getBody(Object.class))
                 .isInstanceOf(MessageFormatException.class)
                 .hasMessageContaining("nested");
+    }
+
+    private record Handler() implements InvocationHandler, Serializable {
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) {
+            return null;
+        }
+    }
+
+    @Test
+    void proxyNeedsAnEntryAndBelongsToTheContextClassLoader() throws Exception {
+        Thread thread = Thread.currentThread();
+        ClassLoader original = thread.getContextClassLoader();
+        ClassLoader application = new ClassLoader(original) {};
+        MqObjectMessage sent = holding(
+                (Serializable) Proxy.newProxyInstance(application, new Class<?>[] {Runnable.class}, new Handler()));
+        thread.setContextClassLoader(application);
+        try {
+            assertThat(Codec.roundTrip(sent, "*")
+                            .getBody(Object.class)
+                            .getClass()
+                            .getClassLoader())
+                    .isSameAs(application);
+            assertThatThrownBy(() -> Codec.roundTrip(sent, "io.mq").getBody(Object.class))
+                    .hasMessageContaining("allowedClasses");
+        } finally {
+            thread.setContextClassLoader(original);
+        }
     }
 
     @Test
