@@ -36,7 +36,13 @@ final class Relay implements AutoCloseable {
             client.close();
             return;
         }
-        Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+        Socket server;
+        try {
+            server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+        } catch (IOException serverIsDown) {
+            client.close();
+            return;
+        }
         sockets.addAll(List.of(client, server));
         copy(client, server, () -> false);
         copy(server, client, () -> dropsResponses);

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SelectionTest extends QueueFixture {
+    private final List<Puller> served = new CopyOnWriteArrayList<>();
+
     /** A stream with priority order and key affinity, which has credit only while it pulls. */
     private final class Puller implements Worker {
         final Membership membership;
@@ -71,6 +73,7 @@ class SelectionTest extends QueueFixture {
         public void take(LeasedBatch batch) {
             credit.addAndGet(-batch.count());
             batches.add(batch);
+            served.add(this);
         }
 
         @Override
@@ -145,6 +148,19 @@ class SelectionTest extends QueueFixture {
         assertThat(texts(blue.pull(10))).containsExactly("b");
         assertThat(explain(0).text()).contains("no connected consumer's selector matches");
         assertThat(texts(receive(10))).containsExactly("r", "plain");
+    }
+
+    @Test
+    void longSearchDoesNotDelayOtherSelectors() {
+        publish(5000, i -> with("m" + i, "n", i));
+        assertThat(select("n < 0")).isEmpty();
+        Puller far = new Puller("n = 4999 OR a = '" + "x".repeat(4000) + "'");
+        Puller near = new Puller("n = 0");
+
+        near.credit.set(1);
+        far.pull(1);
+
+        await().untilAsserted(() -> assertThat(served).containsExactly(near, far));
     }
 
     @Test
