@@ -39,7 +39,7 @@ final class Artemis {
     private Artemis() {}
 
     /** @param bufferTimeoutNanos how long Artemis collects writes for one fsync */
-    static Provider start(int bufferTimeoutNanos, CleanupStack cleanup) throws IOException {
+    static Provider start(int bufferTimeoutNanos, String urlQuery, CleanupStack cleanup) throws IOException {
         Path libraries = libraries();
         Path directory = Files.createTempDirectory("mq-bench-artemis");
         cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
@@ -56,7 +56,7 @@ final class Artemis {
                 ArtemisMain.class.getName(),
                 config.toUri().toString());
         cleanup.register(() -> BrokerProcess.launch(directory, command)).awaitPort(port);
-        return connect(clientLoader(libraries), port);
+        return connect(clientLoader(libraries), "tcp://127.0.0.1:" + port + urlQuery);
     }
 
     private static Path libraries() throws IOException {
@@ -67,11 +67,11 @@ final class Artemis {
         return Path.of(directory).toAbsolutePath();
     }
 
-    private static Provider connect(ClassLoader loader, int port) throws IOException {
+    private static Provider connect(ClassLoader loader, String url) throws IOException {
         try {
             Object factory = loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
                     .getConstructor(String.class)
-                    .newInstance("tcp://127.0.0.1:" + port);
+                    .newInstance(url);
             return new Provider((ConnectionFactory) factory, (XAConnectionFactory) factory);
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot create Artemis' connection factory", e);

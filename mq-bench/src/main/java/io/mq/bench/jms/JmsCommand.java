@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "jms",
         description = {
             "Compare mq's Jakarta Messaging provider with Apache Artemis.",
-            "Both brokers use fsync, and both clients have default settings. Messages are persistent and have 1 KiB."
+            "Both brokers use fsync. Messages are persistent and have 1 KiB."
                     + " Results are messages per second, unless their name ends in 'ms'. Takes six minutes."
         },
         sortOptions = false)
@@ -76,6 +76,18 @@ public final class JmsCommand implements Callable<Integer> {
                     "Artemis' journal-buffer-timeout. It should be at most the time of one fsync. Default: 100000.")
     private int bufferTimeoutNanos = 100_000;
 
+    @Option(
+            names = "--mq-options",
+            paramLabel = "QUERY",
+            description = "Options of mq's connection URL, such as prefetch=1000.")
+    private String mqOptions = "";
+
+    @Option(
+            names = "--artemis-options",
+            paramLabel = "QUERY",
+            description = "Options of Artemis' connection URL, such as blockOnAcknowledge=true.")
+    private String artemisOptions = "";
+
     @Mixin
     private OutputMixin output;
 
@@ -84,11 +96,12 @@ public final class JmsCommand implements Callable<Integer> {
         Map<Workload, List<Double>> mqResults = new LinkedHashMap<>();
         Map<Workload, List<Double>> artemisResults = new LinkedHashMap<>();
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            Provider artemis = Artemis.start(bufferTimeoutNanos, cleanup);
+            Provider artemis = Artemis.start(bufferTimeoutNanos, query(artemisOptions), cleanup);
             String address = cleanup.register(() -> ServerMixin.start(false, Map.of()))
                     .endpoint()
                     .address();
-            Provider mq = new Provider(new MqConnectionFactory(address), new MqXAConnectionFactory(address));
+            String url = address + query(mqOptions);
+            Provider mq = new Provider(new MqConnectionFactory(url), new MqXAConnectionFactory(url));
             for (int round = 0; round <= rounds; round++) {
                 for (Workload workload : workloads) {
                     double ofArtemis = measure(workload, artemis);
@@ -116,6 +129,10 @@ public final class JmsCommand implements Callable<Integer> {
         }
         output.print(results, System.out);
         return 0;
+    }
+
+    private static String query(String options) {
+        return options.isEmpty() ? "" : "?" + options;
     }
 
     private double measure(Workload workload, Provider provider) throws Exception {
