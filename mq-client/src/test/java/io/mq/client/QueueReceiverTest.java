@@ -159,7 +159,8 @@ class QueueReceiverTest extends WithRealBroker {
         transaction.commit();
         receiver.ended().join();
         assertThat(queueStats().acknowledged()).isEqualTo(2);
-        admin.deleteGroup(GROUP).join();
+        // The broker removes the member just after it has ended the stream.
+        eventually(() -> assertThat(admin.deleteGroup(GROUP)).succeedsWithin(HOUR));
     }
 
     @Test

@@ -97,7 +97,7 @@ class ConsumerGroupsTest {
         server.subscribe(Requests.member("a", "g", "c"));
         server.subscribe(Requests.member("b", "g", "c"));
 
-        await().untilAsserted(() -> assertThat(describe("g").getMembersList())
+        await().untilAsserted(() -> assertThat(server.groupOrEmpty("g").getMembersList())
                 .extracting(GroupMember::getTopic)
                 .containsExactlyInAnyOrder("a", "b"));
     }
@@ -106,7 +106,8 @@ class ConsumerGroupsTest {
     void groupThatNeverCommittedStaysUntilItIsDeleted() {
         server.createTopic("t", 1);
         SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
-        await().until(() -> describe("g").getPartitions(0).hasPosition());
+        await().until(() ->
+                server.groupOrEmpty("g").getPartitionsList().stream().anyMatch(partition -> partition.hasPosition()));
 
         tail.cancel();
 

@@ -33,12 +33,9 @@ class GroupSharingTest {
     /** Returns the partitions assigned to each member, as reported by the broker. */
     private Map<String, List<Integer>> owners(String group) {
         Map<String, List<Integer>> owners = new HashMap<>();
-        if (server.broker().groups().names().contains(group)) {
-            server.queue()
-                    .describeConsumerGroup(Requests.describeGroup(group))
-                    .getMembersList()
-                    .forEach(member -> owners.put(member.getConsumerId(), member.getPartitionsList()));
-        }
+        server.groupOrEmpty(group)
+                .getMembersList()
+                .forEach(member -> owners.put(member.getConsumerId(), member.getPartitionsList()));
         return owners;
     }
 
@@ -276,14 +273,12 @@ class GroupSharingTest {
         server.createTopic("t", 5);
         for (int i = 0; i < 5; i++) {
             server.subscribe(Requests.member("t", "g", "c" + i));
-            List<GroupMember> members = server.queue()
-                    .describeConsumerGroup(Requests.describeGroup("g"))
-                    .getMembersList();
+            List<GroupMember> members = server.groupOrEmpty("g").getMembersList();
             List<Integer> owned = members.stream()
                     .flatMap(member -> member.getPartitionsList().stream())
                     .toList();
             assertThat(owned).doesNotHaveDuplicates();
         }
-        await().until(() -> owners("g").values().stream().allMatch(owned -> owned.size() == 1));
+        await().untilAsserted(() -> assertThat(owners("g").values()).hasSize(5).allMatch(owned -> owned.size() == 1));
     }
 }

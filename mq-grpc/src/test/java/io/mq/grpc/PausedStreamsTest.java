@@ -108,7 +108,7 @@ class PausedStreamsTest {
         try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
             client.beginCall(1, "mq.MessageQueueService/Consume");
             client.request(1, ConsumeRequest.newBuilder().setInit(init).build());
-            await().ignoreExceptions().until(() -> members() == 1);
+            await().until(() -> members() == 1);
             requests.charge(requests.limit());
 
             client.data(
@@ -119,6 +119,6 @@ class PausedStreamsTest {
     }
 
     private int members() {
-        return server.queue().describeConsumerGroup(Requests.describeGroup("g")).getMembersCount();
+        return server.groupOrEmpty("g").getMembersCount();
     }
 }

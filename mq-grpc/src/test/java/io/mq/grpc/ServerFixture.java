@@ -1,6 +1,8 @@
 package io.mq.grpc;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
@@ -22,6 +24,7 @@ import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
 import io.mq.grpc.transport.GrpcConfig;
+import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceFutureStub;
@@ -230,6 +233,18 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     /** Opens a subscription that reads all messages as they arrive. */
     SubscribeClient subscribe(SubscribeRequest request) {
         return SubscribeClient.reading(calls(), request);
+    }
+
+    /** Describes a group for a wait. It may not exist before its first member has joined, or after its last has left. */
+    DescribeConsumerGroupResponse groupOrEmpty(String group) {
+        try {
+            return queue().describeConsumerGroup(Requests.describeGroup(group));
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+                throw e;
+            }
+            return DescribeConsumerGroupResponse.getDefaultInstance();
+        }
     }
 
     void createTopic(String name, int partitions) {

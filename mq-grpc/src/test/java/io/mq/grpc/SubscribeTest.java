@@ -94,7 +94,7 @@ class SubscribeTest {
     }
 
     private LongSupplier ownersPosition(String group) {
-        return () -> server.queue().describeConsumerGroup(Requests.describeGroup(group)).getPartitionsList().stream()
+        return () -> server.groupOrEmpty(group).getPartitionsList().stream()
                 .filter(GroupPartition::hasPosition)
                 .mapToLong(GroupPartition::getPosition)
                 .findFirst()

@@ -8,18 +8,17 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Duration;
 import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
+import io.mq.core.file.LiveFiles;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.CreateTopicResponse;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.PartitionDescription;
 import io.mq.proto.TopicConfig;
 import io.mq.proto.TopicDescription;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -309,12 +308,9 @@ class TopicsTest {
     }
 
     /** Returns the total size on disk of the segments of all topics. */
-    private long storedBytes() throws IOException {
-        try (Stream<Path> files =
-                Files.walk(server.directory().resolve("shards").resolve("0").resolve("topics"))) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
+    private long storedBytes() {
+        return LiveFiles.under(server.directory().resolve("shards/0/topics"))
+                .mapToLong(File::length)
+                .sum();
     }
 }

@@ -9,10 +9,10 @@ import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.LiveFiles;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -214,12 +213,11 @@ class FetchTest {
     @Test
     void corruptMessageFailsFetchAndAppearsInHealthReport() throws IOException {
         publish(3);
-        Path segment;
-        try (Stream<Path> files = Files.walk(fixture.root())) {
-            segment = files.filter(file -> file.toString().endsWith(".log"))
-                    .findFirst()
-                    .orElseThrow();
-        }
+        Path segment = LiveFiles.under(fixture.root())
+                .filter(file -> file.getName().endsWith(".log"))
+                .findFirst()
+                .orElseThrow()
+                .toPath();
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             file.seek(100);
             file.write('!');

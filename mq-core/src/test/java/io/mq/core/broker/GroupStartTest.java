@@ -15,7 +15,6 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -285,15 +284,6 @@ class GroupStartTest {
         public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {
             released.join();
         }
-
-        @Override
-        public void published(int messages, int bytes, long nanos) {}
-
-        @Override
-        public void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
-
-        @Override
-        public void checkpointed(long nanos) {}
     }
 
     @Test

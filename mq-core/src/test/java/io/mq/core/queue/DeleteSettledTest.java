@@ -4,20 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
+import io.mq.core.file.LiveFiles;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.Settlement.Action;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DeleteSettledTest extends QueueFixture {
@@ -35,13 +34,12 @@ class DeleteSettledTest extends QueueFixture {
         publish(count, i -> Records.record("x".repeat(1000)));
     }
 
-    private long segmentBytes() throws IOException {
-        try (Stream<Path> files = Files.walk(fixture.root())) {
-            return files.filter(file ->
-                            file.toString().contains(TOPIC) && file.toString().endsWith(".log"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
+    private long segmentBytes() {
+        return LiveFiles.under(fixture.root())
+                .filter(file ->
+                        file.toString().contains(TOPIC) && file.toString().endsWith(".log"))
+                .mapToLong(File::length)
+                .sum();
     }
 
     /** Uses a topic without groups to see that retention has checked {@code TOPIC} from now on. */
@@ -59,14 +57,14 @@ class DeleteSettledTest extends QueueFixture {
     }
 
     @Test
-    void topicWithoutGroupsFreesItsDiskUnlessItKeepsUnsettledMessages() throws IOException {
+    void topicWithoutGroupsFreesItsDiskUnlessItKeepsUnsettledMessages() {
         deleteSettled(TOPIC, true);
         publishKilobytes(10);
         assertStartSettlesAt(0);
         assertThat(segmentBytes()).isGreaterThan(10_000);
 
         deleteSettled(TOPIC, false);
-        await().ignoreExceptions().until(() -> segmentBytes() == 0);
+        await().until(() -> segmentBytes() == 0);
     }
 
     @Test
@@ -79,7 +77,7 @@ class DeleteSettledTest extends QueueFixture {
 
         publish(Records.record("last"));
         settle(receive(1), Action.ACK);
-        await().ignoreExceptions().until(() -> segmentBytes() < 1000);
+        await().until(() -> segmentBytes() < 1000);
         assertThat(texts(receive(5))).containsExactly("last");
     }
 

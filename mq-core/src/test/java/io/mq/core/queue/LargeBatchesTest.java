@@ -250,6 +250,7 @@ class LargeBatchesTest extends QueueFixture {
         assertThat(fetch(0, 1)).extracting(message -> text(message.record())).containsExactly("a");
 
         settle(received, Action.REJECT);
+        await().until(() -> fixture.broker().knowsTopics(List.of(TOPIC + ".dlq")));
         await().untilAsserted(
                         () -> assertThat(fixture.fetch(TOPIC + ".dlq", 0, 0)).containsExactly("a"));
     }

@@ -90,6 +90,7 @@ class PreparedMessagesTest extends QueueFixture {
         decide(true);
 
         assertThat(texts(receive(3))).containsExactly("secret", large, large);
+        fixture.close();
         try (Stream<Path> files = Files.walk(fixture.root().resolve("shards/0/topics"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .isNotEmpty()

@@ -14,7 +14,6 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
-import io.mq.core.message.Topic;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SelectionTest extends QueueFixture {
+
+    private volatile Runnable onJournalWrite = () -> {};
     private final List<Puller> served = new CopyOnWriteArrayList<>();
 
     /** A stream with priority order and key affinity, which has credit only while it pulls. */
@@ -118,26 +118,20 @@ class SelectionTest extends QueueFixture {
         return texts;
     }
 
-    /** Returns the time by which each journal write advances the clock, which is zero at first. */
-    private AtomicReference<Duration> restartWithSlowJournal() throws IOException {
-        AtomicReference<Duration> timePerCommit = new AtomicReference<>(Duration.ZERO);
+    private void restartWithSlowJournal() throws IOException {
         BrokerListener listener = new BrokerListener() {
             @Override
             public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {
-                fixture.passTime(timePerCommit.get());
+                onJournalWrite.run();
             }
-
-            @Override
-            public void published(int messages, int bytes, long nanos) {}
-
-            @Override
-            public void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
-
-            @Override
-            public void checkpointed(long nanos) {}
         };
         fixture.withListener(listener).restart();
-        return timePerCommit;
+    }
+
+    /** Each journal write advances the clock, but only during a pull. Later writes would race with the assertions. */
+    private void passTimeWhilePulling(Puller puller, Duration perWrite) {
+        onJournalWrite = () -> fixture.passTime(puller.credit.get() > 0 ? perWrite : Duration.ZERO);
+        fixture.passTime(perWrite);
     }
 
     @Test
@@ -329,7 +323,7 @@ class SelectionTest extends QueueFixture {
             awaitCount(DeliveryState.LEASED, 0);
         }
 
-        assertThat(statistics().count(DeliveryState.DEAD)).isOne();
+        awaitCount(DeliveryState.DEAD, 1);
     }
 
     @Test
@@ -346,7 +340,7 @@ class SelectionTest extends QueueFixture {
         fixture.passTime(Duration.ofSeconds(1));
 
         assertThat(texts(new Puller("").pull(1))).containsExactly("never");
-        assertThat(statistics().count(DeliveryState.EXPIRED)).isEqualTo(3);
+        awaitCount(DeliveryState.EXPIRED, 3);
     }
 
     @Test
@@ -394,7 +388,7 @@ class SelectionTest extends QueueFixture {
 
     @Test
     void redriveDoesNotStarveAConsumerWithALongBacklog() throws IOException {
-        AtomicReference<Duration> timePerCommit = restartWithSlowJournal();
+        restartWithSlowJournal();
         publish(300, i -> record("parked"));
         settle(receive(300), Action.PARK);
         publish(6000, i -> record("unwanted"));
@@ -405,8 +399,7 @@ class SelectionTest extends QueueFixture {
         queues().operations()
                 .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1))
                 .join();
-        timePerCommit.set(Duration.ofSeconds(1));
-        fixture.passTime(timePerCommit.get());
+        passTimeWhilePulling(puller, Duration.ofSeconds(1));
 
         assertThat(texts(puller.pull(1))).containsExactly("wanted");
         assertThat(statistics().count(DeliveryState.PARKED)).isPositive();
@@ -441,13 +434,12 @@ class SelectionTest extends QueueFixture {
 
     @Test
     void drainEndsWhileUnwantedMessagesKeepExpiring() throws IOException {
-        AtomicReference<Duration> timePerCommit = restartWithSlowJournal();
+        restartWithSlowJournal();
         publish(500, i -> with("unwanted", "mq.ttl", i + 1));
         Puller puller = new Puller("n = 1");
         assertThat(puller.pull(1)).isEmpty();
 
-        timePerCommit.set(Duration.ofMillis(1));
-        fixture.passTime(timePerCommit.get());
+        passTimeWhilePulling(puller, Duration.ofMillis(1));
 
         assertThat(puller.pull(1)).isEmpty();
         assertThat(statistics().count(DeliveryState.READY)).isPositive();

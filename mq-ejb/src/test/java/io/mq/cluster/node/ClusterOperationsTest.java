@@ -270,13 +270,12 @@ class ClusterOperationsTest {
                     assertThat(description.coordinator()).contains("n1");
                     assertThat(description.nodes()).hasSize(3).allSatisfy(node -> {
                         assertThat(node.isPresent()).isTrue();
-                        assertThat(node.usableDiskBytes().orElseThrow()).isPositive();
+                        assertThat(node.usableDiskBytes().orElse(0)).isPositive();
                         assertThat(node.problems()).isEmpty();
                     });
                     assertThat(description.shards().get(0).replicas())
                             .allSatisfy(
-                                    replica -> assertThat(replica.lagEntries().orElseThrow())
-                                            .isZero());
+                                    replica -> assertThat(replica.lagEntries()).hasValue(0));
                 }));
         String text = scrape(cluster.leader());
         assertThat(text)

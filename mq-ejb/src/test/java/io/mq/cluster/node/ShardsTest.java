@@ -40,12 +40,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three complete brokers with three shards. */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShardsTest {
 
     private static final Duration SOON = LocalCluster.SOON;
@@ -180,7 +184,9 @@ class ShardsTest {
         }
     }
 
+    /** Runs last, because leaders may still be moving after the disks have recovered. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void preparedTransactionIsRecoveredAndCommittedWhileAllDisksAreLow() {
         create("n1", "promised");
         broker("n1")

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -129,7 +130,8 @@ abstract class WithJms {
         FutureTask<T> task = new FutureTask<>(call);
         Thread thread = new Thread(task);
         thread.start();
-        eventually(() -> thread.getState() != Thread.State.RUNNABLE);
+        // BLOCKED does not count, because the thread may only be waiting for a class loader.
+        eventually(() -> !Set.of(Thread.State.RUNNABLE, Thread.State.BLOCKED).contains(thread.getState()));
         return task;
     }
 }

@@ -7,23 +7,17 @@ import io.mq.core.message.Topic;
 /** Receives broker events for histogram metrics. Methods are called concurrently and must not block. */
 public interface BrokerListener extends JournalListener, DeliveryListener {
 
-    BrokerListener NONE = new BrokerListener() {
-        @Override
-        public void published(int messages, int bytes, long nanos) {}
+    BrokerListener NONE = new BrokerListener() {};
 
-        @Override
-        public void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
+    @Override
+    default void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
 
-        @Override
-        public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {}
-
-        @Override
-        public void checkpointed(long nanos) {}
-    };
+    @Override
+    default void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {}
 
     /** Called when a batch is acknowledged. {@code nanos} is the time since the batch was submitted. */
-    void published(int messages, int bytes, long nanos);
+    default void published(int messages, int bytes, long nanos) {}
 
     /** Called when a checkpoint completes. {@code nanos} is its duration. */
-    void checkpointed(long nanos);
+    default void checkpointed(long nanos) {}
 }

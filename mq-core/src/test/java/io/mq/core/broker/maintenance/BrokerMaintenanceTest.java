@@ -8,7 +8,6 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.Catalog;
 import java.io.IOException;
@@ -34,19 +33,11 @@ class BrokerMaintenanceTest {
 
     private void start() {
         fixture.withListener(new BrokerListener() {
-            @Override
-            public void published(int messages, int bytes, long nanos) {}
 
             @Override
             public void checkpointed(long nanos) {
                 checkpoints.incrementAndGet();
             }
-
-            @Override
-            public void delivered(Topic topic, int messages, long bytes, long delayMillis) {}
-
-            @Override
-            public void groupCommitSynced(int commands, int bytes, long placedBytes, long forceNanos) {}
         });
         fixture.start();
     }

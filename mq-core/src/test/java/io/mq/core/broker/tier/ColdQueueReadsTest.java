@@ -82,6 +82,7 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     }
 
     private void awaitDeadLetters() {
+        eventually(() -> assertThat(broker().knowsTopics(List.of("t.dlq"))).isTrue());
         eventually(() -> assertThat(broker().topics().describe("t.dlq").partitions().stream()
                         .mapToLong(partition -> partition.end())
                         .sum())
