@@ -39,7 +39,7 @@ public record TopicSettings(
     public static final TopicSettings NONE =
             new TopicSettings(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
 
-    /** Creates settings in which {@code ttl}, {@code keepUnsettled} and {@code localRetention} are empty. */
+    /** Creates settings in which all other components are empty. */
     public TopicSettings(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -48,7 +48,7 @@ public record TopicSettings(
         this(retention, retentionBytes, messageBytesMax, validateCompressed, Optional.empty(), Optional.empty());
     }
 
-    /** Creates settings in which {@code localRetention} is empty. */
+    /** Creates settings in which {@code localRetention} and {@code deleteSettled} are empty. */
     public TopicSettings(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -56,18 +56,6 @@ public record TopicSettings(
             Optional<Boolean> validateCompressed,
             Optional<Duration> ttl,
             Optional<Boolean> keepUnsettled) {
-        this(retention, retentionBytes, messageBytesMax, validateCompressed, ttl, keepUnsettled, Optional.empty());
-    }
-
-    /** Creates settings in which {@code deleteSettled} is empty. */
-    public TopicSettings(
-            Optional<Duration> retention,
-            OptionalLong retentionBytes,
-            OptionalInt messageBytesMax,
-            Optional<Boolean> validateCompressed,
-            Optional<Duration> ttl,
-            Optional<Boolean> keepUnsettled,
-            Optional<Duration> localRetention) {
         this(
                 retention,
                 retentionBytes,
@@ -75,7 +63,7 @@ public record TopicSettings(
                 validateCompressed,
                 ttl,
                 keepUnsettled,
-                localRetention,
+                Optional.empty(),
                 Optional.empty());
     }
 

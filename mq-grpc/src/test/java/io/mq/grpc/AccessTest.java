@@ -1,5 +1,6 @@
 package io.mq.grpc;
 
+import static io.mq.core.session.GrpcMethods.FOR_EVERY_USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -132,21 +133,6 @@ class AccessTest {
 
     /** The request to send for each method. The test fails for a method that has no entry. */
     private static final Map<String, Message> REQUESTS = requests();
-
-    /** These calls require only authentication. Listings omit the items that the caller may not see. */
-    private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping",
-            "PingStream",
-            "WatchLeader",
-            "ListTopics",
-            "ListConsumerGroups",
-            "DescribeCaller",
-            "ListTokens",
-            "KeepConnection",
-            "CloseConnection",
-            "ReleaseClaim",
-            "AbortTransaction",
-            "ListTransactions");
 
     @RegisterExtension
     private final ServerFixture server = ServerFixture.with("mq.access.sign-in=required");

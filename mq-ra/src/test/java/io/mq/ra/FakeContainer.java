@@ -1,5 +1,6 @@
 package io.mq.ra;
 
+import io.mq.jms.internal.spi.NamedXid;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.resource.ResourceException;
@@ -84,7 +85,7 @@ final class FakeContainer implements MessageEndpointFactory {
             isProcessed = false;
             try {
                 if (mode == Mode.TRANSACTED) {
-                    xid = new WithAdapter.Branch();
+                    xid = NamedXid.random();
                     resource.start(xid, XAResource.TMNOFLAGS);
                 }
             } catch (XAException e) {

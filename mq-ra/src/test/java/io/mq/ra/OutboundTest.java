@@ -3,6 +3,7 @@ package io.mq.ra;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.jms.internal.spi.NamedXid;
 import io.mq.ra.outbound.MqManagedConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -72,7 +73,7 @@ class OutboundTest extends WithAdapter {
         factory.createContext();
         XAResource first = opened.get(0).getXAResource();
         XAResource second = opened.get(1).getXAResource();
-        Xid xid = new Branch();
+        Xid xid = NamedXid.random();
         first.start(xid, XAResource.TMNOFLAGS);
         second.start(xid, XAResource.TMJOIN);
 
@@ -156,7 +157,7 @@ class OutboundTest extends WithAdapter {
     void recoveryOutlastsAStoppedBrokerAndItsOwnConnection() throws Exception {
         JMSContext context = factory.createContext();
         XAResource resource = opened.get(0).getXAResource();
-        Xid xid = new Branch();
+        Xid xid = NamedXid.random();
         resource.start(xid, XAResource.TMNOFLAGS);
         context.createProducer().send(ORDERS, "a");
         resource.end(xid, XAResource.TMSUCCESS);

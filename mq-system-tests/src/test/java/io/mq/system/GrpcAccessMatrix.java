@@ -1,5 +1,6 @@
 package io.mq.system;
 
+import static io.mq.core.session.GrpcMethods.FOR_EVERY_USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -39,20 +40,6 @@ final class GrpcAccessMatrix {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-    private static final Set<String> FOR_EVERY_USER = Set.of(
-            "Ping",
-            "PingStream",
-            "WatchLeader",
-            "ListTopics",
-            "ListConsumerGroups",
-            "DescribeCaller",
-            "ListTokens",
-            "KeepConnection",
-            "CloseConnection",
-            "ReleaseClaim",
-            "AbortTransaction",
-            "ListTransactions");
 
     /**
      * The values of string fields in requests, by field name. Each request is built from its protobuf descriptor and

@@ -12,6 +12,7 @@ import io.mq.client.MqXaResource;
 import io.mq.client.QueueReceiver;
 import io.mq.client.ReceiverConfig;
 import io.mq.client.Transaction;
+import io.mq.jms.internal.spi.NamedXid;
 import io.mq.system.chaos.transaction.TransactionWorkload;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,33 +42,15 @@ import org.junit.jupiter.api.io.TempDir;
 class TransactionsIT {
 
     private static final Duration WAIT = Duration.ofMinutes(1);
-    private static final Branch COMMITTED = new Branch("committed");
-    private static final Branch ROLLED_BACK = new Branch("rolled-back");
-    private static final Branch FORCED = new Branch("forced");
+    private static final NamedXid COMMITTED = new NamedXid("committed");
+    private static final NamedXid ROLLED_BACK = new NamedXid("rolled-back");
+    private static final NamedXid FORCED = new NamedXid("forced");
 
     private final Workload workload = TransactionWorkload.ofOneServer(1);
     private final Findings findings = new Findings(System.out);
     private ServerProcess server;
     private MqClient client;
     private List<String> recovered;
-
-    /** A branch that acks "input" and publishes "output", in a topic and group of its name. */
-    private record Branch(String name) implements Xid {
-        @Override
-        public int getFormatId() {
-            return 1;
-        }
-
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return name.getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return new byte[] {2};
-        }
-    }
 
     @BeforeAll
     void killAndRestart() throws IOException, XAException {
@@ -93,16 +75,17 @@ class TransactionsIT {
                 .toList();
     }
 
-    private static void prepare(MqClient client, Branch branch) throws XAException {
-        client.admin().createTopic(branch.name, 1).join();
-        client.producer(branch.name).send(Message.of("input")).join();
+    /** Prepares a branch that acks "input" and publishes "output", in a topic and group of its name. */
+    private static void prepare(MqClient client, NamedXid branch) throws XAException {
+        client.admin().createTopic(branch.name(), 1).join();
+        client.producer(branch.name()).send(Message.of("input")).join();
         MqXaResource resource = client.xaResource();
         resource.start(branch, XAResource.TMNOFLAGS);
-        try (QueueReceiver receiver =
-                client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
+        try (QueueReceiver receiver = client.receiver(
+                ReceiverConfig.group(branch.name(), branch.name()).build())) {
             Transaction transaction = resource.transaction().orElseThrow();
             transaction.ack(receiver.poll(WAIT).orElseThrow());
-            transaction.send(branch.name, Message.of("output"));
+            transaction.send(branch.name(), Message.of("output"));
         }
         resource.end(branch, XAResource.TMSUCCESS);
         resource.prepare(branch);
@@ -115,13 +98,13 @@ class TransactionsIT {
 
     @Test
     void recoveryFindsThePreparedBranches() {
-        assertThat(recovered).contains(COMMITTED.name, ROLLED_BACK.name, FORCED.name);
+        assertThat(recovered).contains(COMMITTED.name(), ROLLED_BACK.name(), FORCED.name());
     }
 
     @Test
     void preparedBranchHoldsItsMessageUntilItCommits() throws XAException {
         assertThat(client.admin()
-                        .explain(COMMITTED.name, COMMITTED.name, new MessagePlace(0, 0))
+                        .explain(COMMITTED.name(), COMMITTED.name(), new MessagePlace(0, 0))
                         .join()
                         .state())
                 .isEqualTo(DeliveryState.PREPARED);
@@ -141,7 +124,7 @@ class TransactionsIT {
     @Test
     void operatorForcesAndForgetsAnOutcome(@TempDir Path home) {
         TestShell mq = TestShell.in(home, server.httpUrl());
-        String xid = "1:" + HexFormat.of().formatHex(FORCED.getGlobalTransactionId()) + ":02";
+        String xid = "1:" + HexFormat.of().formatHex(FORCED.getGlobalTransactionId()) + ":01";
         assertThat(mq.run("transaction list").ok()).containsPattern(xid + " +prepared .* forced");
         mq.run("transaction forget " + xid).failed(1);
 
@@ -169,9 +152,9 @@ class TransactionsIT {
                 .isZero();
     }
 
-    private void assertOnlyMessage(Branch branch, String payload) {
-        try (QueueReceiver receiver =
-                client.receiver(ReceiverConfig.group(branch.name, branch.name).build())) {
+    private void assertOnlyMessage(NamedXid branch, String payload) {
+        try (QueueReceiver receiver = client.receiver(
+                ReceiverConfig.group(branch.name(), branch.name()).build())) {
             assertThat(receiver.poll(WAIT).orElseThrow().payloadText()).isEqualTo(payload);
             assertThat(receiver.poll(Duration.ZERO)).isEmpty();
         }

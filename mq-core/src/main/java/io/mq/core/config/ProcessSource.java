@@ -4,7 +4,6 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,8 +29,7 @@ public final class ProcessSource {
 
     /** @throws StartupException if a key is unknown, a value is invalid, or the settings file is unreadable */
     public static Configuration read() {
-        return new ProcessSource(System.getProperties(), System.getenv())
-                .configuration(List.of(), name -> Optional.empty());
+        return new ProcessSource(System.getProperties(), System.getenv()).configuration();
     }
 
     /**
@@ -51,7 +49,8 @@ public final class ProcessSource {
     }
 
     Configuration sharedConfiguration(Iterable<String> otherNames, Function<String, Optional<String>> others) {
-        Set<String> names = allNames(otherNames);
+        Set<String> names = allNames();
+        otherNames.forEach(names::add);
         for (String name : names.stream().filter(Settings::isForeign).toList()) {
             System.getLogger(ProcessSource.class.getName())
                     .log(Level.WARNING, "Ignoring the {0}", Settings.unknownKey(name));
@@ -60,14 +59,13 @@ public final class ProcessSource {
         return validate(names, others);
     }
 
-    Configuration configuration(Iterable<String> otherNames, Function<String, Optional<String>> others) {
-        return validate(allNames(otherNames), others);
+    Configuration configuration() {
+        return validate(allNames(), name -> Optional.empty());
     }
 
-    private Set<String> allNames(Iterable<String> otherNames) {
+    private Set<String> allNames() {
         Set<String> names = new HashSet<>(properties.stringPropertyNames());
         names.addAll(environment.keySet());
-        otherNames.forEach(names::add);
         return names;
     }
 

@@ -2,14 +2,13 @@ package io.mq.core.state;
 
 import io.mq.core.command.DeleteFencedGroupCommand;
 import io.mq.core.command.DeleteGroupCommand;
-import io.mq.core.message.Topic;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Counts the {@link DeleteFencedGroupCommand}s that a shard has carried out. Groups share a fixed number of counters,
  * so that a deleted group leaves no row. Modified only by the state machine thread; any thread may read.
  */
-public final class GroupFences implements StatePart {
+public final class GroupFences implements NumbersPart {
 
     /** Part of the stored format. Concurrent deletions that share a counter must retry. */
     private static final int COUNTERS = 64;
@@ -54,20 +53,5 @@ public final class GroupFences implements StatePart {
         for (int counter = 0; counter < COUNTERS; counter++) {
             fences.set(counter, image.rows(FeatureLevel.NUMBERS).getOrDefault(PREFIX + counter, 0L));
         }
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        // FeatureLevel owns the table, and reports its changes.
-    }
-
-    @Override
-    public void clear() {
-        // load() replaces all counters.
-    }
-
-    @Override
-    public void removeTopic(Topic topic) {
-        // Fences do not depend on topics.
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
  * shard's leader may have an outdated replica of the catalog. Modified only by the state machine thread; any thread may
  * read.
  */
-public final class RetentionHoldState implements StatePart {
+public final class RetentionHoldState implements NumbersPart {
 
     private static final String NUMBER = "retention_hold";
 
@@ -55,20 +55,5 @@ public final class RetentionHoldState implements StatePart {
     @Override
     public void load(StateImage image) {
         lastTopicId = image.rows(FeatureLevel.NUMBERS).getOrDefault(NUMBER, 0L);
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        // FeatureLevel owns the table, and reports its changes.
-    }
-
-    @Override
-    public void clear() {
-        // The hold stays in force until load() replaces it.
-    }
-
-    @Override
-    public void removeTopic(Topic topic) {
-        // Topic ids are not reused.
     }
 }

@@ -8,9 +8,7 @@ import io.mq.core.error.StartupFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +29,7 @@ class DirectorySettingsTest {
     private Configuration read(Map<String, String> environment) {
         Properties properties = new Properties();
         properties.setProperty("mq.data-dir", directory.resolve("data").toString());
-        return new ProcessSource(properties, environment).configuration(List.of(), name -> Optional.empty());
+        return new ProcessSource(properties, environment).configuration();
     }
 
     private void write(String content) throws IOException {
@@ -74,7 +72,7 @@ class DirectorySettingsTest {
 
         Configuration configuration = new ProcessSource(
                         new Properties(), Map.of("MQ_CONFIG", file.toString(), "NAME", "data"))
-                .configuration(List.of(), name -> Optional.empty());
+                .configuration();
 
         assertThat(configuration.get(LimitSettings.TOPICS_MAX)).isEqualTo(7);
     }

@@ -34,7 +34,7 @@ class ProcessSourceTest {
     private static Configuration read(Map<String, String> properties, Map<String, String> environment) {
         Properties all = new Properties();
         all.putAll(properties);
-        return new ProcessSource(all, environment).configuration(List.of(), name -> Optional.empty());
+        return new ProcessSource(all, environment).configuration();
     }
 
     private Configuration readFile(byte[] content) {

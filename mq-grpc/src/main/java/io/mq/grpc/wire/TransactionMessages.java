@@ -25,7 +25,6 @@ import io.mq.proto.TransactionOffset;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransactionPublished;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -49,13 +48,13 @@ public final class TransactionMessages {
     }
 
     public static TransactionRequest request(PrepareTransactionRequest request) {
-        return new TransactionRequest(
-                request.hasId() ? Optional.of(id(request.getId())) : Optional.empty(),
-                request.getPublishesList().stream()
-                        .map(TransactionMessages::publish)
-                        .toList(),
-                request.getAcksList().stream().map(TransactionMessages::acks).toList(),
-                List.of());
+        TransactRequest.Builder parts = TransactRequest.newBuilder()
+                .addAllPublishes(request.getPublishesList())
+                .addAllAcks(request.getAcksList());
+        if (request.hasId()) {
+            parts.setId(request.getId());
+        }
+        return request(parts.build());
     }
 
     public static RequestId id(TransactionId id) {

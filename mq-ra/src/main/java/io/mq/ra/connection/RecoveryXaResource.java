@@ -11,7 +11,7 @@ import javax.transaction.xa.Xid;
  * An XA resource for recovery, whose calls wait until the broker answers. If a scan failed, Payara would continue and
  * delete its commit decisions. Each call has its own session, so closing the pool's connection cannot fail it either.
  */
-public final class RecoveryXaResource implements XAResource {
+public final class RecoveryXaResource extends RetryingXaResource {
     private final ConnectionSettings settings;
 
     private interface Call<T> {
@@ -28,21 +28,12 @@ public final class RecoveryXaResource implements XAResource {
     }
 
     @Override
-    public void commit(Xid xid, boolean onePhase) throws XAException {
-        complete(resource -> resource.commit(xid, onePhase));
-    }
-
-    @Override
-    public void rollback(Xid xid) throws XAException {
-        complete(resource -> resource.rollback(xid));
-    }
-
-    @Override
     public void forget(Xid xid) throws XAException {
         complete(resource -> resource.forget(xid));
     }
 
-    private void complete(SessionXaResource.Completion completion) throws XAException {
+    @Override
+    void complete(Completion completion) throws XAException {
         AtomicInteger attempts = new AtomicInteger();
         try {
             retry(

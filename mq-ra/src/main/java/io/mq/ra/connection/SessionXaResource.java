@@ -6,15 +6,11 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /** A session's XA resource as the container sees it. Beans and pools use the same class, so that they can share a branch. */
-public class SessionXaResource implements XAResource {
+public class SessionXaResource extends RetryingXaResource {
     /** Payara pauses for a minute after {@code XA_RETRY}, which is much longer than a restart or a failover takes. */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final XAResource delegate;
-
-    interface Completion {
-        void on(XAResource resource) throws XAException;
-    }
 
     public SessionXaResource(PhysicalSession session) {
         this.delegate = session.xaResource();
@@ -42,18 +38,9 @@ public class SessionXaResource implements XAResource {
         return delegate.prepare(xid);
     }
 
-    @Override
-    public void commit(Xid xid, boolean onePhase) throws XAException {
-        complete(resource -> resource.commit(xid, onePhase));
-    }
-
-    @Override
-    public void rollback(Xid xid) throws XAException {
-        complete(resource -> resource.rollback(xid));
-    }
-
     /** Needs no pause, because each attempt waits for the broker. */
-    private void complete(Completion completion) throws XAException {
+    @Override
+    void complete(Completion completion) throws XAException {
         long start = System.nanoTime();
         while (true) {
             try {

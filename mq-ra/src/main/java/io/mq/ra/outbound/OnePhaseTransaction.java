@@ -1,10 +1,9 @@
 package io.mq.ra.outbound;
 
+import io.mq.jms.internal.spi.NamedXid;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.LocalTransaction;
 import jakarta.resource.spi.LocalTransactionException;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -27,7 +26,7 @@ final class OnePhaseTransaction implements LocalTransaction {
             return;
         }
         try {
-            Xid next = new LocalXid(UUID.randomUUID());
+            Xid next = NamedXid.random();
             resource.start(next, XAResource.TMNOFLAGS);
             xid = next;
         } catch (XAException e) {
@@ -60,23 +59,6 @@ final class OnePhaseTransaction implements LocalTransaction {
             throw new LocalTransactionException(e.getMessage(), e);
         } finally {
             xid = null;
-        }
-    }
-
-    private record LocalXid(UUID id) implements Xid {
-        @Override
-        public int getFormatId() {
-            return 1;
-        }
-
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return id.toString().getBytes(StandardCharsets.US_ASCII);
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return new byte[1];
         }
     }
 }

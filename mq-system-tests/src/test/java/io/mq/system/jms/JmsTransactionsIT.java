@@ -3,6 +3,7 @@ package io.mq.system.jms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.jms.internal.spi.NamedXid;
 import io.mq.jms.internal.spi.ProviderConsumer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -13,33 +14,15 @@ import jakarta.jms.TransactionInProgressException;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.UUID;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 
 /** Local and XA transactions. */
 class JmsTransactionsIT extends WithJms {
-    private record Branch(String name) implements Xid {
-        @Override
-        public int getFormatId() {
-            return 1;
-        }
 
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return name.getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return new byte[] {1};
-        }
-    }
-
-    private final Xid xid = new Branch(UUID.randomUUID().toString());
+    private final Xid xid = NamedXid.random();
 
     @Test
     void sendsAndAcknowledgementsCommitOrRollBackTogether() throws Exception {

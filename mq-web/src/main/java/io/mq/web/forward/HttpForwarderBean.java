@@ -1,9 +1,9 @@
 package io.mq.web.forward;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.NodeTls;
-import io.mq.web.transport.HttpThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -30,7 +30,7 @@ public class HttpForwarderBean {
     void start() {
         // Use a growing pool, because a thread may block on DNS. The limit on forwarded requests bounds the pool's
         // size.
-        executor = Executors.newCachedThreadPool(HttpThreads.named("mq-web-leader"));
+        executor = Executors.newCachedThreadPool(BrokerThreads.named("mq-web-leader"));
         requests = new HttpForwarder(
                 broker.leaderships(),
                 broker.status().nodeId(),

@@ -1,26 +1,19 @@
 package io.mq.web.transport;
 
+import io.mq.core.broker.shard.BrokerThreads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Creates the threads that the HTTP layer owns. */
-public final class HttpThreads {
+/** Creates the timer threads that the HTTP layer owns. */
+final class HttpThreads {
 
     private HttpThreads() {}
 
-    public static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
     /** Runs the task once per {@link StallDetector#TICK}, until the returned executor is shut down. */
     static ScheduledExecutorService everyTick(Runnable task) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("mq-http-timer"));
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(BrokerThreads.named("mq-http-timer"));
         long tick = StallDetector.TICK.toMillis();
         var unused = timer.scheduleWithFixedDelay(task, tick, tick, TimeUnit.MILLISECONDS);
         return timer;

@@ -1,5 +1,6 @@
 package io.mq.web.transport;
 
+import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryBudget;
@@ -49,7 +50,7 @@ public final class ServletTransport implements AutoCloseable {
         public void terminate() {}
     };
 
-    private final ExecutorService workers = Executors.newCachedThreadPool(HttpThreads.named("mq-http"));
+    private final ExecutorService workers = Executors.newCachedThreadPool(BrokerThreads.named("mq-http"));
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final Exchanges exchanges;
     private final ScheduledExecutorService timer;

@@ -2,7 +2,6 @@ package io.mq.system.chaos.queue;
 
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
-import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.QueueFigures;
@@ -16,8 +15,8 @@ import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.Probe;
 import io.mq.system.chaos.workload.QueueReport;
 import io.mq.system.chaos.workload.QueueReport.Count;
+import io.mq.system.chaos.workload.ReadBackWorkload;
 import io.mq.system.chaos.workload.TopicReader;
-import io.mq.system.chaos.workload.Workload;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ import java.util.stream.IntStream;
  * A workload of producers and one queue group, whose workers sometimes fail on purpose. The queue is not drained
  * between rounds, so leased and delayed messages carry over to the next round.
  */
-public final class QueueWorkload implements Workload {
+public final class QueueWorkload extends ReadBackWorkload {
 
     static final String GROUP = "chaos-workers";
 
@@ -62,10 +61,10 @@ public final class QueueWorkload implements Workload {
      */
     private final GapClock acks = new GapClock();
 
-    private boolean isCreated;
     private boolean isDrained;
 
     private QueueWorkload(long seed, int producerCount, Duration rest) {
+        super(List.of(TOPIC, QueueLoadProducer.LATER), PARTITIONS);
         ledger = new QueueLedger(seed);
         topic = new TopicReader(TOPIC, ledger::stored);
         deadLetters = new TopicReader(DEAD_LETTERS, ledger::deadLetter);
@@ -93,22 +92,8 @@ public final class QueueWorkload implements Workload {
         return new QueueWorkload(seed, 2, Duration.ofMillis(80));
     }
 
-    /**
-     * Creates the topics and the group. Later calls do nothing, because configuring the group again would hide a bug
-     * that loses its settings in a restart.
-     */
     @Override
-    public void create(Connection connection) {
-        if (isCreated) {
-            return;
-        }
-        for (String name : List.of(TOPIC, QueueLoadProducer.LATER)) {
-            CreateTopicRequest request = CreateTopicRequest.newBuilder()
-                    .setName(name)
-                    .setPartitions(PARTITIONS)
-                    .build();
-            RETRY.call(() -> connection.blocking().createTopic(request));
-        }
+    protected void createGroups(Connection connection) {
         AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
                 .setConsumerGroup(GROUP)
                 .setSettings(GroupSettings.newBuilder()
@@ -119,7 +104,6 @@ public final class QueueWorkload implements Workload {
                         .setBrakePercent(100))
                 .build();
         RETRY.call(() -> connection.blocking().alterConsumerGroup(request));
-        isCreated = true;
     }
 
     @Override
@@ -144,16 +128,7 @@ public final class QueueWorkload implements Workload {
     }
 
     @Override
-    public void check(Connection connection, Findings findings) {
-        check(connection, false, findings);
-    }
-
-    @Override
-    public void checkAll(Connection connection, Findings findings) {
-        check(connection, true, findings);
-    }
-
-    private void check(Connection connection, boolean isFull, Findings findings) {
+    protected void readBack(Connection connection, boolean isFull, Findings findings) {
         deadLetters.read(connection, isFull, findings);
         topic.read(connection, isFull, findings);
         ledger.audit(isDrained, findings);

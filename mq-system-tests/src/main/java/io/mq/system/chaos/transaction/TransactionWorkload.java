@@ -3,7 +3,6 @@ package io.mq.system.chaos.transaction;
 import io.mq.client.MqClient;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
-import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.ListTransactionsRequest;
@@ -15,8 +14,8 @@ import io.mq.system.chaos.workload.FailedCalls;
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.Probe;
+import io.mq.system.chaos.workload.ReadBackWorkload;
 import io.mq.system.chaos.workload.TopicReader;
-import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.process.Login;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
  * Publishes messages in transactions, and moves them through a chain of topics with one {@link Mover.Stage} for each
  * step. Duplicates are found after each round, and losses once the chain has been drained at the end.
  */
-public final class TransactionWorkload implements Workload {
+public final class TransactionWorkload extends ReadBackWorkload {
 
     static final int PARTITIONS = 6;
 
@@ -58,7 +57,6 @@ public final class TransactionWorkload implements Workload {
     private final GapClock localCommits = new GapClock();
     private final GapClock xaCommits = new GapClock();
     private List<Long> ends = List.of();
-    private boolean isCreated;
     private boolean isDrained;
 
     /** Reports the gaps between the commits at the end of the chain. The movers have their own connections. */
@@ -70,6 +68,7 @@ public final class TransactionWorkload implements Workload {
     }
 
     private TransactionWorkload(long seed, Duration rest) {
+        super(ALL_TOPICS, PARTITIONS);
         seeds = new Random(seed);
         for (int transactor = 1; transactor <= 2; transactor++) {
             producers.add(
@@ -98,17 +97,7 @@ public final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public void create(Connection connection) {
-        if (isCreated) {
-            return;
-        }
-        for (String topic : ALL_TOPICS) {
-            CreateTopicRequest request = CreateTopicRequest.newBuilder()
-                    .setName(topic)
-                    .setPartitions(PARTITIONS)
-                    .build();
-            RETRY.call(() -> connection.blocking().createTopic(request));
-        }
+    protected void createGroups(Connection connection) {
         for (String group : CHAIN.subList(1, CHAIN.size() - 1)) {
             AlterConsumerGroupRequest request = AlterConsumerGroupRequest.newBuilder()
                     .setConsumerGroup(group)
@@ -121,7 +110,6 @@ public final class TransactionWorkload implements Workload {
                     .build();
             RETRY.call(() -> connection.blocking().alterConsumerGroup(request));
         }
-        isCreated = true;
     }
 
     @Override
@@ -176,18 +164,11 @@ public final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public void check(Connection connection, Findings findings) {
-        check(connection, false, findings);
-    }
-
-    @Override
-    public void checkAll(Connection connection, Findings findings) {
-        messages.forgetStored();
-        decisions.forgetStored();
-        check(connection, true, findings);
-    }
-
-    private void check(Connection connection, boolean isFull, Findings findings) {
+    protected void readBack(Connection connection, boolean isFull, Findings findings) {
+        if (isFull) {
+            messages.forgetStored();
+            decisions.forgetStored();
+        }
         readers.forEach(reader -> reader.read(connection, isFull, findings));
         ALL_TOPICS.forEach(topic -> ledgerOf(topic).audit(topic, isDrained, findings));
         ends = TopicReader.describe(connection, TOPIC).getPartitionsList().stream()
