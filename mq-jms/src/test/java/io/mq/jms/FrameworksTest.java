@@ -35,11 +35,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeats the calls that pools, transaction managers and containers make, against a broker in this process. */
+@Tag("slow")
 @Timeout(90)
 class FrameworksTest {
     private static final Queue ORDERS = new MqQueue("orders");
