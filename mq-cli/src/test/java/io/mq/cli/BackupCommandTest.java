@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackupCommandTest extends WithRecordingNode {
@@ -39,6 +40,8 @@ class BackupCommandTest extends WithRecordingNode {
             damage(3, 5),
             MESSAGES + "?max=1000&offset=5",
             message(5));
+
+    private volatile List<Json> groups = List.of();
 
     private static final class DamagedStreams extends MessageQueueServiceImplBase {
         @Override
@@ -72,18 +75,35 @@ class BackupCommandTest extends WithRecordingNode {
 
     @Override
     protected void respond(HttpExchange exchange) throws IOException {
-        String body = ANSWERS.getOrDefault(exchange.getRequestURI().toString(), "{}");
+        String uri = exchange.getRequestURI().toString();
+        String body = uri.startsWith("/api/v1/groups?")
+                ? Json.of("summaries", groups).toString()
+                : ANSWERS.getOrDefault(uri, "{}");
         status = body.contains("CORRUPT_DATA") ? 500 : 200;
         responder = request -> body;
         super.respond(exchange);
     }
 
     @Test
+    void nonDurableSubscriptionsAreNotSaved() throws IOException {
+        groups = Stream.of("tmp.0123456789abcdef", "jms.shared..s", "jms.shared.c.s", "jms.durable.c.s")
+                .map(name -> Json.of("name", name))
+                .toList();
+        Server grpc = startGrpc();
+        try {
+            var unused = mq.run("backup save t file --skip-damaged --grpc 127.0.0.1:" + grpc.getPort());
+        } finally {
+            grpc.shutdownNow();
+        }
+
+        assertThat(requests)
+                .filteredOn(request -> request.contains("/groups/"))
+                .containsExactly("GET /api/v1/groups/jms.durable.c.s");
+    }
+
+    @Test
     void corruptOffsetsAreReportedAndCanBeSkipped() throws IOException {
-        Server grpc = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new DamagedStreams())
-                .build()
-                .start();
+        Server grpc = startGrpc();
         try {
             String save = "backup save t file --grpc 127.0.0.1:" + grpc.getPort();
 
@@ -95,5 +115,12 @@ class BackupCommandTest extends WithRecordingNode {
         } finally {
             grpc.shutdownNow();
         }
+    }
+
+    private static Server startGrpc() throws IOException {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new DamagedStreams())
+                .build()
+                .start();
     }
 }

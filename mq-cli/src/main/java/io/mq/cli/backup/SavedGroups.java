@@ -8,12 +8,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Saves and restores the consumer groups of a topic. Restored messages are renumbered from 0 without gaps, so a group's
  * new offset is the number of saved messages below its old offset.
  */
 final class SavedGroups {
+
+    /** These subscriptions end with their connections. Nothing would delete a restored copy. */
+    private static final Pattern NON_DURABLE = Pattern.compile("tmp\\.[0-9a-f]{16}|jms\\.shared\\.[^.]*\\..+");
 
     private final List<Json> groups;
     private final Map<Integer, List<Bookmark>> byPartition = new HashMap<>();
@@ -43,8 +47,7 @@ final class SavedGroups {
     /** Fetches the descriptions of the topic's groups that the caller is authorized to see. */
     static List<Json> describe(RestClient rest, String topic) {
         return rest.list(Route.of("groups").with("topic", topic), "summaries").stream()
-                // A non-durable subscription ends with its connection. Nothing would delete a restored copy.
-                .filter(summary -> !summary.text("name").matches("tmp\\.[0-9a-f]{16}"))
+                .filter(summary -> !NON_DURABLE.matcher(summary.text("name")).matches())
                 .flatMap(summary -> rest.find(Route.of("groups", summary.text("name"))).stream())
                 .toList();
     }
