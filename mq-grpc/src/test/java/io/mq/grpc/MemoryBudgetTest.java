@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.grpc.flow.OpenCalls;
 import io.mq.grpc.transport.ConnectionLimit;
+import io.mq.grpc.wire.RequestAddress;
 import io.mq.grpc.wire.RequestElements;
+import io.mq.proto.AckMode;
+import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeRequest;
 import io.mq.proto.FetchRequest;
+import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.SettleRequest;
 import io.mq.proto.Settlement;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactionOffset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -187,5 +195,44 @@ class MemoryBudgetTest {
         assertThatCall(() -> server.queue().withCompression(compression).settle(request))
                 .hasCode(Code.INVALID_ARGUMENT)
                 .hasText("more than 131072 fields and list elements");
+    }
+
+    /** Returns one unknown field of the wire type "group", which contains too many elements. */
+    private static UnknownFieldSet largeGroup() {
+        UnknownFieldSet.Builder content = UnknownFieldSet.newBuilder();
+        for (int i = 0; i <= RequestElements.MAX; i++) {
+            content.mergeVarintField(1, 0);
+        }
+        return UnknownFieldSet.newBuilder()
+                .addField(
+                        99,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addGroup(content.build())
+                                .build())
+                .build();
+    }
+
+    @Test
+    void elementsInAnUnknownGroupAreCounted() {
+        TransactRequest request =
+                TransactRequest.newBuilder().setUnknownFields(largeGroup()).build();
+
+        assertThatCall(() -> server.queue().transact(request)).hasText("more than 131072 fields and list elements");
+    }
+
+    @Test
+    void routingDoesNotParseARequestWithTooManyElements() {
+        TransactRequest transact = TransactRequest.newBuilder()
+                .addOffsets(TransactionOffset.newBuilder().setConsumerGroup("g").setUnknownFields(largeGroup()))
+                .build();
+        ConsumeRequest consume = ConsumeRequest.newBuilder()
+                .setInit(ConsumeInit.newBuilder()
+                        .setAckMode(AckMode.QUEUE)
+                        .addAllTopics(Collections.nCopies(RequestElements.MAX, "t")))
+                .build();
+        String method = MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
+
+        assertThat(RequestAddress.of(method, transact.toByteArray()).group()).isEmpty();
+        assertThat(RequestAddress.beginsQueueStream(consume.toByteArray())).isFalse();
     }
 }

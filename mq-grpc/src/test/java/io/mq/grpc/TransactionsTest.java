@@ -360,4 +360,18 @@ class TransactionsTest {
         call(result().addOffsets(offset(2).setFirstOffset(1)));
         assertThat(output()).hasSize(2);
     }
+
+    @Test
+    void errorAboutALongHeaderNameFitsIntoTheTrailers() throws InterruptedException {
+        byte[] request = TransactRequest.newBuilder()
+                .addPublishes(TransactionPublish.newBuilder()
+                        .addMessages(Record.newBuilder().putHeaders("h".repeat(10_000), "v")))
+                .build()
+                .toByteArray();
+        request[request.length - 1] = (byte) 0xFC;
+
+        FailedCallAssert.assertThatEnd(UnreadableRequestsTest.end(
+                        server.channel(), MessageQueueServiceGrpc.getTransactMethod(), request))
+                .hasText("is not UTF-8");
+    }
 }

@@ -24,6 +24,9 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
     /** This stream's epoch. Null before the first request. */
     private CompletableFuture<Long> opened;
 
+    /** Completes when the last request has been answered. gRPC may report a half-close before that. */
+    private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+
     private boolean hasEnded;
 
     private KeepConnectionStream(
@@ -55,7 +58,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
             opened = CompletableFuture.completedFuture(request.getResume())
                     .thenComposeAsync(isResume -> session.open(id, isResume), loop);
         }
-        var unused = opened.thenAcceptAsync(epoch -> respond(epoch, isFirst), loop)
+        answered = opened.thenAcceptAsync(epoch -> respond(epoch, isFirst), loop)
                 .exceptionallyAsync(
                         failure -> {
                             StatusMapping.close(call, StatusMapping.toException(failure));
@@ -83,7 +86,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
 
     @Override
     public void onHalfClose() {
-        call.close(Status.OK, new Metadata());
+        var unused = answered.thenRunAsync(() -> call.close(Status.OK, new Metadata()), loop);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.mq.grpc.wire;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.grpc.MethodDescriptor;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Operation;
+import io.mq.core.error.BrokerException;
 import io.mq.proto.AckMode;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.CommitOffsetRequest;
@@ -70,6 +73,9 @@ public record RequestAddress(
             MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
             bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
 
+    private static final ServiceDescriptor SERVICE =
+            TransactRequest.getDescriptor().getFile().findServiceByName("MessageQueueService");
+
     private static final String TRANSACT =
             MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
 
@@ -134,10 +140,14 @@ public record RequestAddress(
 
     public static RequestAddress of(String method, byte[] request) {
         try {
+            RequestElements.requireWithinLimit(
+                    SERVICE.findMethodByName(MethodDescriptor.extractBareMethodName(method))
+                            .getInputType(),
+                    request);
             return method.equals(TRANSACT)
                     ? ofTransaction(request)
                     : BY_METHOD.get(method).of(request);
-        } catch (IOException e) {
+        } catch (IOException | BrokerException e) {
             return ANYWHERE;
         }
     }
@@ -164,8 +174,9 @@ public record RequestAddress(
     /** Returns whether the first request of a {@code Consume} call selects queue mode. */
     public static boolean beginsQueueStream(byte[] request) {
         try {
+            RequestElements.requireWithinLimit(ConsumeRequest.getDescriptor(), request);
             return ConsumeRequest.parseFrom(request).getInit().getAckMode() == AckMode.QUEUE;
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException | BrokerException e) {
             return false;
         }
     }

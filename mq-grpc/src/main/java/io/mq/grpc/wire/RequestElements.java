@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -47,12 +48,24 @@ public final class RequestElements {
         request.reset();
     }
 
+    static void requireWithinLimit(Descriptor type, byte[] request) throws IOException {
+        if (request.length > UNCOUNTED_BYTES_MAX) {
+            requireWithinLimit(type, new ByteArrayInputStream(request));
+        }
+    }
+
     private void count(Descriptor type) throws IOException {
+        int openGroups = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-            boolean isDelimited = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            FieldDescriptor field = openGroups > 0 ? null : type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            int wireType = WireFormat.getTagWireType(tag);
             add(1);
-            if (!isDelimited || field == null || field.isMapField()) {
+            if (wireType == WireFormat.WIRETYPE_START_GROUP) {
+                // skipField() would skip the whole group, but the parser builds an object for each field in it.
+                openGroups++;
+            } else if (wireType == WireFormat.WIRETYPE_END_GROUP) {
+                openGroups--;
+            } else if (wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED || field == null || field.isMapField()) {
                 in.skipField(tag);
             } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = in.pushLimit(in.readRawVarint32());

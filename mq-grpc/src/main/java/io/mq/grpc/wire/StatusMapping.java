@@ -48,8 +48,10 @@ public final class StatusMapping {
             return;
         }
         StatusRuntimeException status = toException(reason);
-        Metadata trailers = status.getTrailers();
-        call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
+        // gRPC writes the status into the trailers, and one error may end calls on several event loops at once.
+        Metadata trailers = new Metadata();
+        Optional.ofNullable(status.getTrailers()).ifPresent(trailers::merge);
+        call.close(status.getStatus(), trailers);
     }
 
     public static StatusRuntimeException toException(Throwable failure) {

@@ -12,6 +12,9 @@ import java.util.Optional;
 /** Finds the string field with invalid UTF-8 in an encoded message. Protobuf's own error does not name the field. */
 final class TextFields {
 
+    /** An error repeats the key five times, and clients accept only 8 KiB of trailers by default. */
+    private static final int KEY_BYTES_MAX = 100;
+
     private TextFields() {}
 
     /** Returns the path of the first field with invalid UTF-8, such as {@code to.name} or {@code headers['colour']}. */
@@ -49,7 +52,10 @@ final class TextFields {
         CodedInputStream in = entry.newCodedInput();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == (1 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
-                return in.readBytes().toStringUtf8();
+                ByteString key = in.readBytes();
+                return key.size() <= KEY_BYTES_MAX
+                        ? key.toStringUtf8()
+                        : key.substring(0, KEY_BYTES_MAX).toStringUtf8() + "…";
             }
             in.skipField(tag);
         }

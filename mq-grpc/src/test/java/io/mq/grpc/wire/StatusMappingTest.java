@@ -3,6 +3,8 @@ package io.mq.grpc.wire;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -10,7 +12,9 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.grpc.LogRecorder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -144,5 +148,21 @@ class StatusMappingTest {
                 Status.DATA_LOSS.withDescription("as it is").asRuntimeException();
 
         assertThat(StatusMapping.toException(status)).isSameAs(status);
+    }
+
+    @Test
+    void callsThatEndWithOneErrorDoNotShareItsTrailers() {
+        var shared = StatusMapping.toException(BrokerException.shuttingDown("retry"));
+        List<Metadata> sent = new ArrayList<>();
+        var call = new SimpleForwardingServerCall<Void, Void>(null) {
+            @Override
+            public void close(io.grpc.Status status, Metadata trailers) {
+                sent.add(trailers);
+            }
+        };
+
+        StatusMapping.close(call, shared);
+
+        assertThat(sent).singleElement().isNotSameAs(shared.getTrailers()).matches(StatusMapping::hasDetails);
     }
 }
