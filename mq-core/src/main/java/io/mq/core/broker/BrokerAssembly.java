@@ -60,7 +60,6 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftJournalConfig;
-import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
 import io.mq.core.objectstore.ObjectStore;
@@ -395,7 +394,7 @@ final class BrokerAssembly {
                 new TransactionPlanner(shards, publisher, batchPublisher, appender, queueMemory),
                 new OffsetGuard(shards, groups, subscriptions, sequencer),
                 appender,
-                new MemoryAccount(Share.JOURNAL, memory.limits().of(Share.JOURNAL) / 2),
+                transactionMemory,
                 delivery::execute,
                 platform);
         Snapshots snapshots = new Snapshots(config.snapshots(), objectStore, shards, platform, Version.current());

@@ -7,8 +7,15 @@ import io.mq.core.message.Unpacker;
  * Returns the status of a transactor's sequence number. If the shard has not seen the number, fences it: the status is
  * then {@code ROLLED_BACK}, and a transaction that arrives with this number later does nothing. A prepared transaction
  * stays prepared.
+ *
+ * @param owner the user against whose limit a new transactor counts
  */
-public record AbortCommand(long transactor, long sequence, long now) implements PackedCommand<TransactionStatus> {
+public record AbortCommand(long transactor, long sequence, String owner, long now)
+        implements PackedCommand<TransactionStatus> {
+
+    public AbortCommand {
+        owner = Packer.asStored(owner);
+    }
 
     @Override
     public CommandType type() {
@@ -17,10 +24,10 @@ public record AbortCommand(long transactor, long sequence, long now) implements 
 
     @Override
     public void pack(Packer out) {
-        out.add(transactor).add(sequence).add(now);
+        out.add(transactor).add(sequence).add(owner).add(now);
     }
 
     static AbortCommand unpack(Unpacker in) {
-        return new AbortCommand(in.nextLong(), in.nextLong(), in.nextLong());
+        return new AbortCommand(in.nextLong(), in.nextLong(), in.nextText(), in.nextLong());
     }
 }

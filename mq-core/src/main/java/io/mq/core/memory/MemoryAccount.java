@@ -175,6 +175,16 @@ public final class MemoryAccount {
                 Map.of("limit", share.label(), "max", Long.toString(limit)));
     }
 
+    /** Like {@link #refusal(Reason, String)}, for a user who has reached the limit for one user. */
+    public BrokerException refusalOfUser(Reason reason, long userLimit, String advice) {
+        refusals.increment();
+        return BrokerException.of(
+                reason,
+                "this user has reached the limit of %d bytes per user in the memory share '%s'; %s, or raise %s"
+                        .formatted(userLimit, share.label(), advice, remedy()),
+                Map.of("limit", share.label(), "max", Long.toString(userLimit)));
+    }
+
     private String remedy() {
         if (share == Share.QUEUE_STATE) {
             return "the heap (-Xmx) and mq.queues.state-bytes-max, if it is set";

@@ -13,7 +13,7 @@ public enum Share {
     BACKGROUND(true, "messages that the broker loads for queues"),
     METADATA(true, "topics, groups, committed offsets, producers, users, tokens and rules"),
     QUEUE_STATE(true, "unsettled and dead messages of queue groups"),
-    TRANSACTIONS(true, "prepared transactions"),
+    TRANSACTIONS(true, "transactions that are prepared or wait for a shard"),
     LARGE_READS(true, "large batches that delivery and search threads work on"),
     BATCH_CACHE(true, "pieces of large batches that are read message by message"),
     TAIL_CACHE(true, "the newest batches"),

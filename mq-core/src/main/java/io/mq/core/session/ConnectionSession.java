@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The part of a {@link Session} that authorizes and runs operations on connection records, claims and destinations. Any
- * user may open a record and claim a client id, and only that user can use the record.
+ * user may open a record, which only that user can use. Client ids are unique per user, and grant no permission.
  */
 public final class ConnectionSession {
 

@@ -5,6 +5,7 @@ import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.ReleaseClaimCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.Totals;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Claim.Kind;
@@ -31,6 +32,7 @@ public final class ConnectionRecords implements StatePart {
     private final Map<String, Set<Long>> byKey = new ConcurrentHashMap<>();
     private final Map<Long, Set<Long>> byConnection = new ConcurrentHashMap<>();
     private final TableChanges<Long, Claim> changes = new TableChanges<>();
+    private final Totals<String> heldBytesByUser = new Totals<>();
 
     ConnectionRecords() {}
 
@@ -66,6 +68,16 @@ public final class ConnectionRecords implements StatePart {
     /** Returns the estimated heap size of a claim, with its index entries and a record's deadline. */
     public static long heapBytes(String name) {
         return 700 + 4L * name.length();
+    }
+
+    /** Returns the heap size of a user's records, and of the claims that they hold. */
+    public long heldBytesOf(String user) {
+        return heldBytesByUser.of(user);
+    }
+
+    /** Returns the user of a claim's connection, or an empty string if that connection is anonymous or has ended. */
+    public String userOf(Claim claim) {
+        return findRecord(claim.connection()).map(Claim::name).orElse("");
     }
 
     /** @throws BrokerException {@link Reason#CONNECTION_LOST} unless this user has a record with this id */
@@ -124,13 +136,20 @@ public final class ConnectionRecords implements StatePart {
         if (sameId != null && !sameId.with(claim.state()).equals(claim)) {
             throw Bounds.invalid("claim_id", "belongs to another claim; choose a new random id for each claim");
         }
-        Optional<Claim> other = findAny(claim.key());
+        Optional<Claim> other = findRival(claim);
         if (other.isPresent() && excludes(other.get(), claim)) {
             throw inUse(other.get());
         }
         other.filter(inactive -> !inactive.isHeld()).ifPresent(this::remove);
         put(claim);
         return true;
+    }
+
+    /** No access rule covers client ids, so each user has their own. Otherwise any user could lock out another. */
+    private Optional<Claim> findRival(Claim claim) {
+        return resolve(byKey.getOrDefault(claim.key(), Set.of()))
+                .filter(other -> claim.kind() != Kind.CLIENT_ID || userOf(other).equals(userOf(claim)))
+                .findAny();
     }
 
     private static boolean excludes(Claim present, Claim wanted) {
@@ -150,10 +169,12 @@ public final class ConnectionRecords implements StatePart {
             return false;
         }
         if (claim.kind() == Kind.CONNECTION) {
-            of(claim.id()).stream().filter(Claim::isHeld).forEach(this::release);
-        } else {
-            release(claim);
+            // The record goes last, because it names the user of its claims.
+            of(claim.id()).stream()
+                    .filter(other -> other.isHeld() && !other.equals(claim))
+                    .forEach(this::release);
         }
+        release(claim);
         return true;
     }
 
@@ -168,8 +189,16 @@ public final class ConnectionRecords implements StatePart {
     }
 
     private void put(Claim claim) {
+        find(claim.id()).ifPresent(replaced -> count(replaced, -1));
         index(claim);
+        count(claim, 1);
         changes.put(claim.id(), claim);
+    }
+
+    private void count(Claim claim, int sign) {
+        if (claim.isHeld()) {
+            heldBytesByUser.add(userOf(claim), sign * heapBytes(claim.name()));
+        }
     }
 
     private void index(Claim claim) {
@@ -182,6 +211,7 @@ public final class ConnectionRecords implements StatePart {
     }
 
     private void remove(Claim claim) {
+        count(claim, -1);
         long id = claim.id();
         byKey.computeIfPresent(claim.key(), (key, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
         byConnection.computeIfPresent(claim.connection(), (key, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
@@ -192,6 +222,7 @@ public final class ConnectionRecords implements StatePart {
     @Override
     public void load(StateImage image) {
         image.rows(CLAIMS).values().forEach(this::index);
+        all().forEach(claim -> count(claim, 1));
     }
 
     @Override
@@ -204,6 +235,7 @@ public final class ConnectionRecords implements StatePart {
         byId.clear();
         byKey.clear();
         byConnection.clear();
+        heldBytesByUser.clear();
     }
 
     @Override

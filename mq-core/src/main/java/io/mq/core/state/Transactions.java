@@ -4,17 +4,20 @@ import io.mq.core.command.TransactionParts;
 import io.mq.core.command.TransactionParts.OffsetPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.Totals;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -36,13 +39,22 @@ public final class Transactions implements StatePart {
     private final Map<String, String> idByXid = new ConcurrentHashMap<>();
 
     /** The number of prepared offsets for each group and partition. */
-    private final Map<GroupOffset.Key, Integer> preparedOffsets = new ConcurrentHashMap<>();
+    private final Totals<GroupOffset.Key> preparedOffsets = new Totals<>();
 
     private final AtomicLong heapBytes = new AtomicLong();
+    private final Totals<String> heapBytesByOwner = new Totals<>();
+    private final Set<Size> largestFirst = new ConcurrentSkipListSet<>(
+            Comparator.comparingLong(Size::bytes).reversed().thenComparing(Size::id));
     private final TableChanges<String, TransactionRow> changes = new TableChanges<>();
 
     /** The rows added since the last checkpoint. Most end before the next one, and never reach the database. */
     private final Set<String> unsaved = new HashSet<>();
+
+    private record Size(long bytes, String id) {
+        Size(TransactionRow row) {
+            this(row.heapBytes(), row.id());
+        }
+    }
 
     Transactions() {}
 
@@ -75,6 +87,14 @@ public final class Transactions implements StatePart {
         return heapBytes.get();
     }
 
+    public long heapBytesOf(String owner) {
+        return heapBytesByOwner.of(owner);
+    }
+
+    public Optional<TransactionRow> findLargest() {
+        return largestFirst.stream().findFirst().flatMap(size -> find(size.id));
+    }
+
     /**
      * Checks that a partition may be assigned to another consumer. While an offset is prepared, nobody knows where that
      * consumer would have to start.
@@ -82,7 +102,7 @@ public final class Transactions implements StatePart {
      * @throws BrokerException with {@link Reason#TRANSACTION_UNDECIDED}
      */
     public void requireNoPreparedOffset(String group, PartitionId partition) {
-        if (preparedOffsets.containsKey(new GroupOffset.Key(group, partition))) {
+        if (preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0) {
             throw BrokerException.of(
                     Reason.TRANSACTION_UNDECIDED,
                     "partition %d cannot be assigned while a transaction is committing its offset; retry"
@@ -92,7 +112,7 @@ public final class Transactions implements StatePart {
     }
 
     boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
-        return preparedOffsets.containsKey(new GroupOffset.Key(group, partition))
+        return preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0
                 && all().stream()
                         .flatMap(row -> row.parts().offsets().stream())
                         .anyMatch(part -> part.group().equals(group)
@@ -119,7 +139,9 @@ public final class Transactions implements StatePart {
         TransactionRow replaced = byId.put(row.id(), row);
         if (replaced != null) {
             count(replaced, -1);
+            largestFirst.remove(new Size(replaced));
         }
+        largestFirst.add(new Size(row));
         if (row.header().isCoordinator() && !row.header().xid().isEmpty()) {
             idByXid.put(row.header().xid(), row.id());
         }
@@ -129,6 +151,7 @@ public final class Transactions implements StatePart {
         byId.remove(row.id());
         idByXid.remove(row.header().xid(), row.id());
         count(row, -1);
+        largestFirst.remove(new Size(row));
         if (unsaved.remove(row.id())) {
             changes.cancelPut(row.id());
         } else {
@@ -137,10 +160,11 @@ public final class Transactions implements StatePart {
     }
 
     private void count(TransactionRow row, int sign) {
-        heapBytes.addAndGet(sign * row.heapBytes());
+        long bytes = sign * row.heapBytes();
+        heapBytes.addAndGet(bytes);
+        heapBytesByOwner.add(row.header().owner(), bytes);
         for (OffsetPart part : row.parts().offsets()) {
-            preparedOffsets.merge(
-                    new GroupOffset.Key(part.group(), part.partition()), sign, (a, b) -> a + b == 0 ? null : a + b);
+            preparedOffsets.add(new GroupOffset.Key(part.group(), part.partition()), sign);
         }
     }
 
@@ -191,5 +215,7 @@ public final class Transactions implements StatePart {
         idByXid.clear();
         preparedOffsets.clear();
         heapBytes.set(0);
+        heapBytesByOwner.clear();
+        largestFirst.clear();
     }
 }

@@ -19,12 +19,14 @@ final class TransactorRows extends StateTable<Long, TransactorState> {
         out.writeLong(last.sequence());
         out.writeUTF(last.status().name());
         out.writeLong(last.lastUsedMillis());
+        out.writeLong(last.ownerHash());
     }
 
     @Override
     Map.Entry<Long, TransactorState> read(DataInput in, int version) throws IOException {
         return Map.entry(
                 in.readLong(),
-                new TransactorState(in.readLong(), TransactionStatus.valueOf(in.readUTF()), in.readLong()));
+                new TransactorState(
+                        in.readLong(), TransactionStatus.valueOf(in.readUTF()), in.readLong(), in.readLong()));
     }
 }

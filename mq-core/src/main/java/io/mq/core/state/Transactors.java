@@ -4,10 +4,13 @@ import io.mq.core.command.AbortCommand;
 import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionStatus;
+import io.mq.core.memory.Totals;
 import io.mq.core.message.Topic;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -20,6 +23,7 @@ public final class Transactors implements StatePart {
 
     private final Map<Long, TransactorState> byId = new ConcurrentHashMap<>();
     private final TableChanges<Long, TransactorState> changes = new TableChanges<>();
+    private final Totals<Long> countByOwnerHash = new Totals<>();
 
     Transactors() {}
 
@@ -36,6 +40,15 @@ public final class Transactors implements StatePart {
 
     public int size() {
         return byId.size();
+    }
+
+    public long countOf(String owner) {
+        return countByOwnerHash.of(hashOf(owner));
+    }
+
+    /** Part of the stored format. */
+    private static long hashOf(String owner) {
+        return UUID.nameUUIDFromBytes(owner.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     }
 
     /** Returns the transactors that an {@link ExpireTransactorsCommand} with this cutoff would remove. */
@@ -58,7 +71,10 @@ public final class Transactors implements StatePart {
         return statusOf(command.transactor(), command.sequence()).orElseGet(() -> {
             put(
                     command.transactor(),
-                    new TransactorState(command.sequence(), TransactionStatus.ROLLED_BACK, command.now()));
+                    command.owner(),
+                    command.sequence(),
+                    TransactionStatus.ROLLED_BACK,
+                    command.now());
             return TransactionStatus.ROLLED_BACK;
         });
     }
@@ -67,20 +83,29 @@ public final class Transactors implements StatePart {
     void update(TransactionHeader header, TransactionStatus status, long now) {
         TransactorState last = byId.get(header.transactor());
         if (header.isSequenced() && (last == null || last.sequence() <= header.sequence())) {
-            put(header.transactor(), new TransactorState(header.sequence(), status, now));
+            put(header.transactor(), header.owner(), header.sequence(), status, now);
         }
     }
 
-    private void put(long transactor, TransactorState last) {
-        byId.put(transactor, last);
+    private void put(long transactor, String owner, long sequence, TransactionStatus status, long now) {
+        TransactorState known = byId.get(transactor);
+        TransactorState last =
+                new TransactorState(sequence, status, now, known == null ? hashOf(owner) : known.ownerHash());
+        index(transactor, last);
         changes.put(transactor, last);
+    }
+
+    private void index(long transactor, TransactorState last) {
+        if (byId.put(transactor, last) == null) {
+            countByOwnerHash.add(last.ownerHash(), 1);
+        }
     }
 
     private int expire(ExpireTransactorsCommand command) {
         int before = byId.size();
         for (long transactor : command.transactors()) {
             if (isIdle(transactor, command.idleSince())) {
-                byId.remove(transactor);
+                countByOwnerHash.add(byId.remove(transactor).ownerHash(), -1);
                 changes.remove(transactor);
             }
         }
@@ -89,7 +114,7 @@ public final class Transactors implements StatePart {
 
     @Override
     public void load(StateImage image) {
-        byId.putAll(image.rows(LAST));
+        image.rows(LAST).forEach(this::index);
     }
 
     @Override
@@ -100,6 +125,7 @@ public final class Transactors implements StatePart {
     @Override
     public void clear() {
         byId.clear();
+        countByOwnerHash.clear();
     }
 
     @Override

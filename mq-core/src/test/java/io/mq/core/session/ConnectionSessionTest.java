@@ -122,6 +122,30 @@ class ConnectionSessionTest extends SessionFixture {
     }
 
     @Test
+    void clientIdNeitherLocksOutAnotherUserNorReachesTheirSubscriptions() {
+        allow("ann", "consume topic:news");
+        allow("ann", "consume group:jms.durable.shop.*");
+        allow("eve", "consume topic:news");
+        ConnectionSession eve = user("eve").connections();
+        eve.open(-1, false).join();
+        eve.acquire(ClaimRequest.of(-1, -2, Kind.CLIENT_ID, "shop", "", "", 0)).join();
+
+        acquire(ann, Kind.CLIENT_ID, "shop", "", "").join();
+        assertRefused(
+                Reason.CLIENT_ID_IN_USE,
+                () -> acquire(ann, Kind.CLIENT_ID, "shop", "", "").join());
+
+        String group = "jms.durable.shop.s";
+        acquire(ann, Kind.DURABLE_SUBSCRIPTION, group, "news", "").join();
+        ann.connections().close(CONNECTION).join();
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> eve.acquire(ClaimRequest.of(-1, -3, Kind.DURABLE_SUBSCRIPTION, group, "news", "", 0))
+                        .join());
+        assertRefused(Reason.PERMISSION_DENIED, () -> eve.unsubscribe(group).join());
+    }
+
+    @Test
     void replacingADurableSubscriptionNeedsDelete() {
         allow("ann", "consume topic:news");
         allow("ann", "consume group:s");

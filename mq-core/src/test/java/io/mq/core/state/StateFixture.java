@@ -136,6 +136,7 @@ public final class StateFixture {
             Map<Object, Object> queues,
             Set<TransactionRow> transactions,
             List<Optional<TransactorState>> transactors,
+            List<Long> totalsOfUsers,
             Set<TopicKey> keys,
             Optional<Long> masterKeyId,
             Map<String, ByteBuffer> segments) {
@@ -185,6 +186,10 @@ public final class StateFixture {
                 queues(),
                 Set.copyOf(state.transactions().all()),
                 LongStream.range(0, 3).mapToObj(state.transactors()::find).toList(),
+                List.of(
+                        state.transactors().countOf("ann"),
+                        state.transactions().heapBytesOf("Zoë"),
+                        state.connections().heldBytesOf("ann")),
                 Set.copyOf(state.keys().all()),
                 state.keys().masterKeyId(),
                 segments);

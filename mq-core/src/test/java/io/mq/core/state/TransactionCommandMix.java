@@ -73,7 +73,7 @@ public final class TransactionCommandMix {
                 new TransactCommand(header, now, parts),
                 new PrepareCommand(header, now, parts),
                 new DecideCommand(id, random.nextBoolean(), random.nextInt(6) == 0, now),
-                new AbortCommand(transactor, sequence, now),
+                new AbortCommand(transactor, sequence, "ann", now),
                 new ForgetTransactionCommand(id, random.nextBoolean() ? Scope.PARTICIPANTS : Scope.HEURISTIC),
                 new ExpireTransactorsCommand(List.of(transactor), now),
                 new EncryptPreparedCommand(id, 1, 0, List.of(batch)));

@@ -137,7 +137,7 @@ class TransactionsTest {
     }
 
     private TransactionStatus abort(long sequence) {
-        return apply(new AbortCommand(1, sequence, 0));
+        return apply(new AbortCommand(1, sequence, "", 0));
     }
 
     private void restart() throws IOException {

@@ -15,13 +15,17 @@ final class TransactorTable extends CheckpointTable<Long, TransactorState> {
                 Transactors.LAST,
                 Schema.TRANSACTIONS,
                 "transactor",
-                List.of("sequence_no", "status", "last_used"),
+                List.of("sequence_no", "status", "last_used", "owner_hash"),
                 List.of("id"));
     }
 
     @Override
     void putValue(Parameters parameters, TransactorState last) throws SQLException {
-        parameters.add(last.sequence()).add(last.status().name()).add(last.lastUsedMillis());
+        parameters
+                .add(last.sequence())
+                .add(last.status().name())
+                .add(last.lastUsedMillis())
+                .add(last.ownerHash());
     }
 
     @Override
@@ -32,7 +36,10 @@ final class TransactorTable extends CheckpointTable<Long, TransactorState> {
     @Override
     Map.Entry<Long, TransactorState> read(Columns columns) throws SQLException {
         TransactorState last = new TransactorState(
-                columns.nextLong(), TransactionStatus.valueOf(columns.nextText()), columns.nextLong());
+                columns.nextLong(),
+                TransactionStatus.valueOf(columns.nextText()),
+                columns.nextLong(),
+                columns.nextLong());
         return Map.entry(columns.nextLong(), last);
     }
 }

@@ -14,5 +14,6 @@ CREATE TABLE transactor (
   id          BIGINT      NOT NULL PRIMARY KEY,
   sequence_no BIGINT      NOT NULL,
   status      VARCHAR(20) NOT NULL,
-  last_used   BIGINT      NOT NULL
+  last_used   BIGINT      NOT NULL,
+    owner_hash  BIGINT      NOT NULL
 );

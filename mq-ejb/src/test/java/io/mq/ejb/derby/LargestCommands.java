@@ -392,7 +392,7 @@ final class LargestCommands {
                 new PrepareCommand(header("forced", 3), MILLIS, TransactionParts.NONE),
                 new DecideCommand("forced", false, true, MILLIS),
                 new ForgetTransactionCommand("forced", ForgetTransactionCommand.Scope.PARTICIPANTS),
-                new AbortCommand(Long.MAX_VALUE, Long.MAX_VALUE, MILLIS),
+                new AbortCommand(Long.MAX_VALUE, Long.MAX_VALUE, subject(), MILLIS),
                 new ExpireTransactorsCommand(LongStream.range(0, MANY).boxed().toList(), MILLIS));
     }
 

@@ -30,6 +30,7 @@ import io.mq.core.state.GroupOffsets;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -140,17 +141,16 @@ public final class MetadataMemory {
             // delete producers to free memory.
             return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
         }
-        if (addsTransactor(shard, command)) {
-            return admitTransactor(shard, command);
+        Optional<String> transactorOwner = ownerOfNewTransactor(shard, command);
+        if (transactorOwner.isPresent()) {
+            return admitTransactor(shard, command, transactorOwner.get());
         }
         if (command instanceof OpenConnectionCommand open && !open.isResume()) {
-            return acquire(ConnectionRecords.heapBytes(open.user()), softLimit(), "close unused connections");
+            return admitClaim(shard, open.user(), open.user());
         }
         if (command instanceof PutClaimCommand put && put.claim().isHeld()) {
-            return acquire(
-                    ConnectionRecords.heapBytes(put.claim().name()),
-                    softLimit(),
-                    "close unused subscriptions and temporary destinations");
+            return admitClaim(
+                    shard, shard.connections().userOf(put.claim()), put.claim().name());
         }
         if (command instanceof AddTieredSegmentCommand) {
             return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
@@ -166,12 +166,30 @@ public final class MetadataMemory {
         return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
     }
 
+    private long admitClaim(ShardState shard, String user, String name) {
+        String advice = "close unused connections, subscriptions and temporary destinations";
+        requireBelowUserLimit(user, shard.connections().heldBytesOf(user), account.limit() / 4, advice);
+        return acquire(ConnectionRecords.heapBytes(name), softLimit(), advice);
+    }
+
+    /** Anonymous callers have no limit of their own, as they have no quota. */
+    private void requireBelowUserLimit(String user, long bytes, long limit, String advice) {
+        if (!user.isEmpty() && bytes >= limit) {
+            throw account.refusalOfUser(Reason.LIMIT_REACHED, limit, advice);
+        }
+    }
+
     /** Transactors get about half of the share, so that they cannot lock out connections, producers and groups. */
-    private long admitTransactor(ShardState shard, Command<?> command) {
+    private long admitTransactor(ShardState shard, Command<?> command, String user) {
         String advice = "reuse clients, wait up to an hour for idle transactors to expire";
         // Leave room for aborts, with which the refused clients resolve their lost responses.
         long extra = command instanceof AbortCommand ? account.limit() / 16 : 0;
-        if (transactorBytes() >= account.limit() / 2 + extra) {
+        long limit = account.limit() / 2 + extra;
+        long owned = shards.stream()
+                .mapToLong(each -> each.transactors().countOf(user))
+                .sum();
+        requireBelowUserLimit(user, owned * TRANSACTOR_BYTES, limit / 4 * 3, advice);
+        if (transactorBytes() >= limit) {
             throw account.refusal(Reason.LIMIT_REACHED, advice);
         }
         return acquire(TRANSACTOR_BYTES + growth(shard, command), softLimit() + extra, advice);
@@ -209,24 +227,29 @@ public final class MetadataMemory {
                 : 0;
     }
 
-    private boolean addsTransactor(ShardState shard, Command<?> command) {
+    private Optional<String> ownerOfNewTransactor(ShardState shard, Command<?> command) {
         if (command instanceof TransactCommand transact) {
-            return addsTransactor(shard, transact.header());
+            return ownerOfNewTransactor(shard, transact.header());
         }
         if (command instanceof PrepareCommand prepare) {
-            return addsTransactor(shard, prepare.header());
+            return ownerOfNewTransactor(shard, prepare.header());
         }
         // An abort for a prepared transaction is always admitted, because a participant needs it to free its messages.
         return command instanceof AbortCommand abort
-                && shard.transactors().find(abort.transactor()).isEmpty()
-                && shards.stream()
-                        .flatMap(each -> each.transactions().all().stream())
-                        .noneMatch(row -> row.header().transactor() == abort.transactor());
+                        && shard.transactors().find(abort.transactor()).isEmpty()
+                        && shards.stream()
+                                .flatMap(each -> each.transactions().all().stream())
+                                .noneMatch(row -> row.header().transactor() == abort.transactor())
+                ? Optional.of(abort.owner())
+                : Optional.empty();
     }
 
-    private static boolean addsTransactor(ShardState shard, TransactionHeader header) {
-        return header.isSequenced()
-                && shard.transactors().find(header.transactor()).isEmpty();
+    /** A participant checks for its coordinator. Once it has prepared, even a refusal there stores the transactor. */
+    private Optional<String> ownerOfNewTransactor(ShardState shard, TransactionHeader header) {
+        ShardState coordinator = header.coordinator().map(shards::get).orElse(shard);
+        boolean isNew = header.transactor() != TransactionHeader.NO_TRANSACTOR
+                && coordinator.transactors().find(header.transactor()).isEmpty();
+        return isNew ? Optional.of(header.owner()) : Optional.empty();
     }
 
     private static long offsetGrowth(ShardState shard, TransactionParts parts) {

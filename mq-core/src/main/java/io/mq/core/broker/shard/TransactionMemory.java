@@ -5,17 +5,16 @@ import io.mq.core.command.TransactionHeader;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Totals;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.TransactionRow;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /**
- * Limits the heap that prepared transactions use. The limit is checked only before a prepare is journaled, so it never
- * refuses a decision. Thread-safe.
+ * Limits the heap of the transactions that are prepared, or that wait for another shard or for a seek. A transaction is
+ * checked once, before any of it is journaled, so the limit never refuses a decision. Thread-safe.
  */
 public final class TransactionMemory {
 
@@ -25,14 +24,14 @@ public final class TransactionMemory {
     private final List<ShardState> shards;
     private final MemoryAccount account;
 
-    /** The bytes reserved for prepares that have not completed, by transaction id. Guarded by {@code this}. */
-    private final Map<String, Long> reserved = new HashMap<>();
+    /** The bytes of waiting requests and of prepares in flight, by transaction id. Guarded by {@code this}. */
+    private final Totals<String> reserved = new Totals<>();
+
+    /** The same bytes by user. Guarded by {@code this}. */
+    private final Totals<String> reservedByUser = new Totals<>();
 
     /** The bytes charged for stored rows. Guarded by {@code this}. */
     private long storedBytes;
-
-    /** The id of the largest transaction at the last {@link #measure}, or empty. Guarded by {@code this}. */
-    private String largestId = "";
 
     public TransactionMemory(List<ShardState> shards, MemoryAccount account) {
         this.shards = shards;
@@ -41,22 +40,7 @@ public final class TransactionMemory {
     }
 
     /** Updates the account, after decisions and after prepares through other nodes. Must be called regularly. */
-    public void measure() {
-        String largest = shards.stream()
-                .flatMap(shard -> shard.transactions().all().stream())
-                .collect(Collectors.groupingBy(TransactionRow::id, Collectors.summingLong(row -> row.heapBytes())))
-                .entrySet()
-                .stream()
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse("");
-        synchronized (this) {
-            largestId = largest;
-            chargeStoredRows();
-        }
-    }
-
-    private void chargeStoredRows() {
+    public synchronized void measure() {
         long bytes = shards.stream()
                 .mapToLong(shard -> shard.transactions().heapBytes())
                 .sum();
@@ -65,43 +49,79 @@ public final class TransactionMemory {
     }
 
     /**
-     * Reserves memory for a prepare, until the caller passes the command to {@link #completed}. One transaction, the
-     * new one or the largest, may have any size while the others use less than half of the limit.
+     * Reserves memory for a transaction, until the caller {@linkplain #release releases} it. Meanwhile its prepares are
+     * always admitted, because a refusal in one shard would turn its acks in the others into nacks.
      *
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the transaction does not fit
      */
+    public synchronized void acquire(String id, String user, boolean isXa, long bytes) {
+        if (reserved.of(id) == 0) {
+            // XA transactions may stay in doubt for hours, so they must leave room for commits across shards.
+            requireRoom(user, bytes, isXa ? account.limit() / 8 * 7 : account.limit());
+        }
+        reserve(id, user, bytes);
+    }
+
+    public synchronized void release(String id, String user, long bytes) {
+        reserve(id, user, -bytes);
+        measure();
+    }
+
+    /** Reserves memory for a prepare, until the caller passes the command to {@link #completed}. */
     synchronized void admit(ShardState shard, PrepareCommand command) {
-        chargeStoredRows();
         TransactionHeader header = command.header();
         long bytes = TransactionRow.heapBytes(header, command.parts());
-        // XA transactions may stay in doubt for hours, so they must leave room for commits across shards.
-        long limit = header.xid().isEmpty() ? account.limit() : account.limit() / 8 * 7;
-        boolean fits = account.used() + bytes <= limit
-                || account.used() - bytesOf(header.id()) < limit / 2
-                || account.used() + bytes - bytesOf(largestId) < limit / 2;
-        // A retry adds nothing, and must get its answer even if its original has filled the share.
-        if (!fits && !isRetry(shard, header)) {
-            throw account.refusal(
-                            Reason.BROKER_BUSY,
-                            "try again later, resolve the transactions in doubt that 'mq transaction list' shows")
-                    .retryAfter(RETRY);
+        if (isRetry(shard, header)) {
+            // A retry adds nothing, and must get its answer even if its original has filled the share.
+            reserve(header.id(), header.owner(), bytes);
+        } else {
+            acquire(header.id(), header.owner(), !header.xid().isEmpty(), bytes);
         }
-        reserve(header.id(), bytes);
     }
 
-    synchronized void completed(PrepareCommand command) {
-        reserve(command.header().id(), -TransactionRow.heapBytes(command.header(), command.parts()));
-        chargeStoredRows();
+    void completed(PrepareCommand command) {
+        TransactionHeader header = command.header();
+        release(header.id(), header.owner(), TransactionRow.heapBytes(header, command.parts()));
     }
 
-    private void reserve(String id, long bytes) {
-        reserved.merge(id, bytes, (a, b) -> a + b == 0 ? null : a + b);
+    private void requireRoom(String user, long bytes, long limit) {
+        measure();
+        String advice = "try again later, resolve the transactions in doubt that 'mq transaction list' shows";
+        if (!fits(bytes, account.used(), limit, owner -> true)) {
+            throw account.refusal(Reason.BROKER_BUSY, advice).retryAfter(RETRY);
+        }
+        long userLimit = limit / 4 * 3;
+        if (!user.isEmpty() && !fits(bytes, usedBy(user), userLimit, user::equals)) {
+            throw account.refusalOfUser(Reason.BROKER_BUSY, userLimit, advice).retryAfter(RETRY);
+        }
+    }
+
+    /** One transaction, the new one or the largest, may have any size while the others use less than half the limit. */
+    private boolean fits(long bytes, long used, long limit, Predicate<String> isOwnerCounted) {
+        return used + bytes <= limit
+                || used < limit / 2
+                || shards.stream()
+                        .flatMap(shard -> shard.transactions().findLargest().stream())
+                        .filter(row -> isOwnerCounted.test(row.header().owner()))
+                        .anyMatch(row -> used + bytes - bytesOf(row.id()) < limit / 2);
+    }
+
+    private long usedBy(String user) {
+        return reservedByUser.of(user)
+                + shards.stream()
+                        .mapToLong(shard -> shard.transactions().heapBytesOf(user))
+                        .sum();
+    }
+
+    private void reserve(String id, String user, long bytes) {
+        reserved.add(id, bytes);
+        reservedByUser.add(user, bytes);
         account.charge(bytes);
     }
 
     /** Returns the memory of the parts that a transaction already has in any shard. */
     private long bytesOf(String id) {
-        return reserved.getOrDefault(id, 0L)
+        return reserved.of(id)
                 + shards.stream()
                         .flatMap(shard -> shard.transactions().find(id).stream())
                         .mapToLong(row -> row.heapBytes())

@@ -107,7 +107,7 @@ final class CommitProtocol {
     private CompletableFuture<Outcome> concludeAfterRefusal(
             TransactionHeader header, TransactionPlan plan, BrokerException refusal) {
         return rollBackParticipants(header)
-                .thenCompose(done -> fence(shards.get(plan.coordinator()), idOf(header)))
+                .thenCompose(done -> fence(shards.get(plan.coordinator()), idOf(header), header.owner()))
                 .thenCompose(status -> status == TransactionStatus.ROLLED_BACK
                         ? CompletableFuture.failedFuture(refusal)
                         : finishEarlierAttempt(idOf(header), status));
@@ -159,10 +159,10 @@ final class CommitProtocol {
     }
 
     /** Fences a request in every shard, because its id does not tell which shard is its coordinator. */
-    CompletableFuture<TransactionStatus> abort(RequestId id) {
+    CompletableFuture<TransactionStatus> abort(RequestId id, String user) {
         return findSuccess(id)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> inEach(shards.stream().map(Shard::number).toList(), shard -> fence(shard, id))
+                .orElseGet(() -> inEach(shards.stream().map(Shard::number).toList(), shard -> fence(shard, id, user))
                         .thenApply(statuses -> combine(statuses.values())))
                 .thenCompose(status -> finishEarlierAttempt(id, status))
                 .thenApply(Outcome::status);
@@ -178,8 +178,8 @@ final class CommitProtocol {
                                 : TransactionStatus.ROLLED_BACK);
     }
 
-    private CompletableFuture<TransactionStatus> fence(Shard shard, RequestId id) {
-        return shard.journal().submit(new AbortCommand(id.transactor(), id.sequence(), clock.millis()));
+    private CompletableFuture<TransactionStatus> fence(Shard shard, RequestId id, String user) {
+        return shard.journal().submit(new AbortCommand(id.transactor(), id.sequence(), user, clock.millis()));
     }
 
     /** Decides a prepared XA transaction. The first decision stands, and the participants follow that one. */
@@ -218,7 +218,7 @@ final class CommitProtocol {
      */
     CompletableFuture<TransactionStatus> resolve(TransactionHeader header, List<Integer> participants) {
         Shard coordinator = shards.get(header.coordinator().orElseThrow());
-        return fence(coordinator, idOf(header))
+        return fence(coordinator, idOf(header), header.owner())
                 // Outside a view, the rows would appear to be missing while the replica installs a snapshot.
                 .thenCompose(fenced -> coordinator
                         .journal()

@@ -11,8 +11,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts transactions, and reports those in doubt to the health check and the log. Thread-safe. */
@@ -38,6 +42,12 @@ public final class TransactionMonitor {
     private final LongAdder rolledBack = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private volatile Unfinished unfinished = new Unfinished(0, 0, 0, Duration.ZERO, Optional.empty());
+
+    /** By shard number, a time before which the local replica has applied every decision. */
+    private final Map<Integer, Long> upToDateAt = new ConcurrentHashMap<>();
+
+    /** The numbers of the shards with a barrier in flight. */
+    private final Set<Integer> catchingUp = ConcurrentHashMap.newKeySet();
 
     TransactionMonitor(Shards shards, InstantSource clock) {
         this.shards = shards;
@@ -75,33 +85,63 @@ public final class TransactionMonitor {
         return unfinished;
     }
 
-    synchronized void measure() {
-        Map<String, TransactionRow> prepared = new HashMap<>();
-        int heuristic = 0;
-        for (Shard shard : shards.all()) {
-            for (TransactionRow row : shard.state().transactions().all()) {
-                if (row.isPrepared()) {
-                    prepared.merge(row.id(), row, (one, other) -> one.header().isCoordinator() ? one : other);
-                } else if (row.isHeuristic()) {
-                    heuristic++;
-                }
+    Measurement startMeasurement() {
+        return new Measurement();
+    }
+
+    /** One pass over the rows of all shards. Confined to one thread. */
+    final class Measurement {
+        private final long now = clock.millis();
+
+        /** Copied before any row is read, so that no row is older than its shard's time. */
+        private final Map<Integer, Long> confirmedAt = Map.copyOf(upToDateAt);
+
+        private final Set<String> prepared = new HashSet<>();
+        private final Map<String, TransactionRow> inDoubt = new HashMap<>();
+        private final Set<Integer> unconfirmedShards = new HashSet<>();
+        private int heuristic;
+        private long oldestAgeMillis;
+
+        void add(Shard shard, TransactionRow row) {
+            if (!row.isPrepared()) {
+                heuristic += row.isHeuristic() ? 1 : 0;
+                return;
             }
+            prepared.add(row.id());
+            long inDoubtAt = row.since() + IN_DOUBT_AFTER.toMillis();
+            long preparedUntil = now;
+            if (confirmedAt.getOrDefault(shard.number(), 0L) >= inDoubtAt && now >= inDoubtAt) {
+                inDoubt.merge(row.id(), row, (one, other) -> one.header().isCoordinator() ? one : other);
+            } else if (now >= inDoubtAt) {
+                // A replica that is catching up has rows that were decided long ago.
+                unconfirmedShards.add(shard.number());
+                preparedUntil = inDoubtAt;
+            }
+            oldestAgeMillis = Math.max(oldestAgeMillis, preparedUntil - row.since());
         }
-        long now = clock.millis();
-        int inDoubt = (int) prepared.values().stream()
-                .filter(row -> now - row.since() >= IN_DOUBT_AFTER.toMillis())
-                .count();
-        Optional<TransactionRow> oldest = prepared.values().stream()
-                .min(Comparator.comparingLong(TransactionRow::since).thenComparing(TransactionRow::id));
-        Optional<String> problem = oldest.filter(row -> inDoubt > 0).map(row -> describe(inDoubt, row));
-        if (!problem.equals(unfinished.problem)) {
-            LOG.log(
-                    problem.isPresent() ? Level.WARNING : Level.INFO,
-                    problem.orElse("No transaction is in doubt any more"));
+
+        void finish() {
+            Optional<String> problem = inDoubt.values().stream()
+                    .min(Comparator.comparingLong(TransactionRow::since).thenComparing(TransactionRow::id))
+                    .map(oldest -> describe(inDoubt.size(), oldest));
+            if (!problem.equals(unfinished.problem)) {
+                LOG.log(
+                        problem.isPresent() ? Level.WARNING : Level.INFO,
+                        problem.orElse("No transaction is in doubt any more"));
+            }
+            unfinished = new Unfinished(
+                    prepared.size(), inDoubt.size(), heuristic, Duration.ofMillis(oldestAgeMillis), problem);
+            unconfirmedShards.forEach(shard -> catchUp(shard, now));
         }
-        Duration oldestAge = Duration.ofMillis(
-                Math.max(0, now - oldest.map(TransactionRow::since).orElse(now)));
-        unfinished = new Unfinished(prepared.size(), inDoubt, heuristic, oldestAge, problem);
+    }
+
+    /** The next measurement tries again if the barrier fails. */
+    private void catchUp(int shard, long now) {
+        if (catchingUp.add(shard)) {
+            var unused = shards.caughtUp(List.of(shards.all().get(shard)))
+                    .thenRun(() -> upToDateAt.put(shard, now))
+                    .whenComplete((done, failure) -> catchingUp.remove(shard));
+        }
     }
 
     private static String describe(int count, TransactionRow oldest) {

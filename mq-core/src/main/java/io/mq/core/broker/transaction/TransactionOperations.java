@@ -2,14 +2,16 @@ package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.shard.TransactionMemory;
 import io.mq.core.broker.transaction.CommitProtocol.Outcome;
 import io.mq.core.command.TransactionHeader;
 import io.mq.core.command.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
+import io.mq.core.state.TransactionRow;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -36,11 +38,8 @@ public final class TransactionOperations {
     private final InstantSource clock;
     private final RandomGenerator random;
 
-    /**
-     * Limits the requests that wait for another shard or for a seek. The journal's own account does not cover them,
-     * because it counts only submitted commands.
-     */
-    private final MemoryAccount waiting;
+    /** Covers the requests that wait for another shard or for a seek. The journal counts only submitted commands. */
+    private final TransactionMemory memory;
 
     /** Random, so that no other node and no later start uses the same attempt ids. */
     private final String attemptPrefix;
@@ -53,13 +52,15 @@ public final class TransactionOperations {
      */
     private final Queue<RequestId> spareIds = new ConcurrentLinkedQueue<>();
 
+    private record Attempt(String id, String user, String xid) {}
+
     /** @param queries builds listings, which take too long for the thread that applies commands */
     public TransactionOperations(
             Shards shards,
             TransactionPlanner planner,
             OffsetGuard offsetGuard,
             Appender appender,
-            MemoryAccount waiting,
+            TransactionMemory memory,
             Executor queries,
             BrokerPlatform platform) {
         this(
@@ -67,7 +68,7 @@ public final class TransactionOperations {
                 planner,
                 offsetGuard,
                 new CommitProtocol(shards, appender, platform.clock(), CommitProtocol.Retries.TIMED),
-                waiting,
+                memory,
                 queries,
                 platform.clock(),
                 platform.random());
@@ -78,12 +79,12 @@ public final class TransactionOperations {
             TransactionPlanner planner,
             OffsetGuard offsetGuard,
             CommitProtocol protocol,
-            MemoryAccount waiting,
+            TransactionMemory memory,
             Executor queries,
             InstantSource clock,
             RandomGenerator random) {
         this.shards = shards;
-        this.waiting = waiting;
+        this.memory = memory;
         this.planner = planner;
         this.offsetGuard = offsetGuard;
         this.protocol = protocol;
@@ -105,8 +106,15 @@ public final class TransactionOperations {
 
     /** Recovers interrupted transactions and looks for those in doubt. Call once a second, from one thread at a time. */
     public void step() {
-        recovery.step();
-        monitor.measure();
+        TransactionMonitor.Measurement measurement = monitor.startMeasurement();
+        for (Shard shard : shards.all()) {
+            for (TransactionRow row : shard.state().transactions().all()) {
+                recovery.review(shard, row);
+                measurement.add(shard, row);
+            }
+        }
+        recovery.endStep();
+        measurement.finish();
     }
 
     /** Commits all parts of a transaction, or none. */
@@ -122,22 +130,24 @@ public final class TransactionOperations {
 
     /** Returns the outcome of a request. If the request has not taken effect, it never will. */
     public CompletableFuture<TransactionState> abort(String user, RequestId id) {
-        return protocol.abort(id.scopedTo(user)).thenApply(status -> TransactionState.of(status, false));
+        return protocol.abort(id.scopedTo(user), user).thenApply(status -> TransactionState.of(status, false));
     }
 
     private CompletableFuture<TransactionReceipt> run(String user, String xid, TransactionRequest request) {
+        Attempt attempt = new Attempt(attemptPrefix + attempts.incrementAndGet(), user, xid);
         CompletableFuture<Void> caughtUp = planner.needsCatchUp(request)
-                ? withMemoryFor(request, shards::caughtUp)
+                ? withMemoryFor(attempt, request, shards::caughtUp)
                 : CompletableFuture.completedFuture(null);
-        return caughtUp.thenCompose(done -> planAndSubmit(user, xid, request)).whenComplete((receipt, failure) -> {
+        return caughtUp.thenCompose(done -> planAndSubmit(attempt, request)).whenComplete((receipt, failure) -> {
             if (failure != null) {
                 monitor.countFailure();
             }
         });
     }
 
-    private CompletableFuture<TransactionReceipt> planAndSubmit(String user, String xid, TransactionRequest request) {
-        Optional<RequestId> id = request.id().map(given -> given.scopedTo(user));
+    private CompletableFuture<TransactionReceipt> planAndSubmit(Attempt attempt, TransactionRequest request) {
+        String xid = attempt.xid;
+        Optional<RequestId> id = request.id().map(given -> given.scopedTo(attempt.user));
         Instant now = Instant.ofEpochMilli(clock.millis());
         // Look for a duplicate first. Its parts may have become invalid, and a recreated topic may have moved its
         // coordinator.
@@ -151,43 +161,46 @@ public final class TransactionOperations {
             prepared.requireUnused(xid, plan.coordinator());
         }
         boolean isOneCommand = plan.participants().isEmpty();
-        Supplier<CompletableFuture<Outcome>> commit = () -> attempt(user, xid, id, plan, now);
+        Supplier<CompletableFuture<Outcome>> commit = () -> submit(attempt, id, plan, now);
         Supplier<CompletableFuture<Outcome>> guarded = request.offsets().isEmpty()
                 ? commit
                 : () -> offsetGuard.whenCommittable(request.offsets(), isOneCommand, commit);
         boolean mayWait = !isOneCommand
                 || request.offsets().stream()
                         .anyMatch(offset -> offset.generation().isEmpty());
-        return (mayWait ? withMemoryFor(request, guarded) : guarded.get())
+        return (mayWait ? withMemoryFor(attempt, request, guarded) : guarded.get())
                 .thenApply(outcome -> receipt(xid, outcome, plan.stored(outcome.results()), now));
     }
 
-    private <T> CompletableFuture<T> withMemoryFor(TransactionRequest request, Supplier<CompletableFuture<T>> step) {
+    private <T> CompletableFuture<T> withMemoryFor(
+            Attempt attempt, TransactionRequest request, Supplier<CompletableFuture<T>> step) {
         long bytes = request.heapBytes();
-        if (!waiting.tryAcquire(bytes)) {
-            return CompletableFuture.failedFuture(waiting.refusal());
+        try {
+            memory.acquire(attempt.id, attempt.user, !attempt.xid.isEmpty(), bytes);
+        } catch (BrokerException full) {
+            return CompletableFuture.failedFuture(full);
         }
         return CompletableFuture.completedFuture(step)
                 .thenCompose(Supplier::get)
-                .whenComplete((result, failure) -> waiting.release(bytes));
+                .whenComplete((result, failure) -> memory.release(attempt.id, attempt.user, bytes));
     }
 
-    private CompletableFuture<Outcome> attempt(
-            String user, String xid, Optional<RequestId> id, TransactionPlan plan, Instant now) {
+    private CompletableFuture<Outcome> submit(
+            Attempt attempt, Optional<RequestId> id, TransactionPlan plan, Instant now) {
         List<Integer> participants = plan.participants();
         if (id.isEmpty() && !participants.isEmpty()) {
             RequestId lent =
                     Objects.requireNonNullElseGet(spareIds.poll(), () -> new RequestId(random.nextLong() | 1, 1));
-            return attempt(user, xid, Optional.of(lent), plan, now)
+            return submit(attempt, Optional.of(lent), plan, now)
                     .whenComplete(
                             (outcome, failure) -> spareIds.add(new RequestId(lent.transactor(), lent.sequence() + 1)));
         }
         TransactionHeader header = new TransactionHeader(
-                attemptPrefix + attempts.incrementAndGet(),
+                attempt.id,
                 id.map(RequestId::transactor).orElse(TransactionHeader.NO_TRANSACTOR),
                 id.map(RequestId::sequence).orElse(0L),
-                xid,
-                user,
+                attempt.xid,
+                attempt.user,
                 Optional.empty(),
                 participants);
         return protocol.run(header, plan, now.toEpochMilli());

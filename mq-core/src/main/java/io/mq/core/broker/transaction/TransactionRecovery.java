@@ -39,29 +39,31 @@ final class TransactionRecovery {
     /** The steps for which each row has waited. Counting steps avoids comparing the clocks of two nodes. */
     private Map<Key, Integer> waited = Map.of();
 
+    /** Replaces {@link #waited} at the end of the step. */
+    private Map<Key, Integer> waiting = new HashMap<>();
+
     TransactionRecovery(Shards shards, CommitProtocol protocol) {
         this.shards = shards;
         this.protocol = protocol;
     }
 
-    /** Must be called once a second, by one thread at a time. */
-    void step() {
-        Map<Key, Integer> waiting = new HashMap<>();
-        for (Shard shard : shards.all()) {
-            for (TransactionRow row : shard.state().transactions().all()) {
-                if (!needsRecovery(row)) {
-                    continue;
-                }
-                Key key = new Key(shard.number(), row.id());
-                int steps = waited.getOrDefault(key, 0);
-                waiting.put(key, steps + 1);
-                boolean isDue = steps >= (row.header().isCoordinator() ? DECISION_STEPS : PARTICIPANT_STEPS);
-                if (isDue && shard.leadership().isLeading() && running.size() < RUNNING_MAX && running.add(key)) {
-                    var unused = recover(shard, row).whenComplete((done, failure) -> running.remove(key));
-                }
-            }
+    /** Must be called for every row once a second, by one thread at a time, followed by {@link #endStep}. */
+    void review(Shard shard, TransactionRow row) {
+        if (!needsRecovery(row)) {
+            return;
         }
+        Key key = new Key(shard.number(), row.id());
+        int steps = waited.getOrDefault(key, 0);
+        waiting.put(key, steps + 1);
+        boolean isDue = steps >= (row.header().isCoordinator() ? DECISION_STEPS : PARTICIPANT_STEPS);
+        if (isDue && shard.leadership().isLeading() && running.size() < RUNNING_MAX && running.add(key)) {
+            var unused = recover(shard, row).whenComplete((done, failure) -> running.remove(key));
+        }
+    }
+
+    void endStep() {
         waited = waiting;
+        waiting = new HashMap<>();
     }
 
     /** Once the coordinator has a row, its leader is responsible for the participants. */

@@ -2,6 +2,7 @@ package io.mq.core.broker.transaction;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Due;
 import java.util.List;
@@ -23,7 +24,7 @@ public record TransactionRequest(
     /** The most plain messages, and the most acks. Both take far more heap than their size in the request. */
     private static final int MESSAGES_MAX = 10_000;
 
-    /** The estimated heap size of a message, a token or an offset, without its content. */
+    /** The estimated heap size of a message, a name or a token, without its content. */
     private static final int ELEMENT_BYTES = 200;
 
     public TransactionRequest {
@@ -38,16 +39,28 @@ public record TransactionRequest(
                 "tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
     }
 
+    /** Counts all text, because a request may wait before its names and tokens are validated. */
     long heapBytes() {
-        return publishes.stream()
-                        .mapToLong(each -> each.sizeInBytes() + (each.records.size() + 1L) * ELEMENT_BYTES)
-                        .sum()
-                + acks.stream()
-                        .mapToLong(each -> (each.tokens.size() + 1L) * ELEMENT_BYTES)
-                        .sum()
-                + offsets.stream()
-                        .mapToLong(each -> ELEMENT_BYTES + 2L * each.metadata.length())
-                        .sum();
+        long bytes = 0;
+        for (Publish each : publishes) {
+            bytes += heapBytes(each.topic)
+                    + each.batch.map(RecordBatch::sizeInBytes).orElse(0);
+            bytes += each.records.stream()
+                    .mapToLong(record -> ELEMENT_BYTES + (long) RecordCodec.weightOf(record))
+                    .sum();
+        }
+        for (Acks each : acks) {
+            bytes += heapBytes(each.topic) + heapBytes(each.group);
+            bytes += each.tokens.stream().mapToLong(token -> heapBytes(token)).sum();
+        }
+        for (Offset each : offsets) {
+            bytes += heapBytes(each.topic) + heapBytes(each.group) + heapBytes(each.metadata);
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(String text) {
+        return ELEMENT_BYTES + 2L * text.length();
     }
 
     private static void requireAtMost(String field, int count, int max) {

@@ -13,8 +13,12 @@ import io.mq.core.broker.transaction.TransactionRequest.Acks;
 import io.mq.core.broker.transaction.TransactionRequest.Publish;
 import io.mq.core.command.AppendCommand;
 import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.DecideCommand;
 import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.PrepareCommand;
 import io.mq.core.command.SeekCommand;
+import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.TransactionParts;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
@@ -89,7 +93,7 @@ class CommitProtocolTest {
                     publish(OptionalInt.of(0), ShardDataFixture.record("x")),
                     publish(OptionalInt.of(1), ShardDataFixture.record("x")));
             TransactionRequest request = new TransactionRequest(Optional.empty(), publishes, List.of(), List.of());
-            long fitting = SimulatedShards.WAITING_BYTES_MAX / request.heapBytes();
+            long fitting = SimulatedShards.WAITING_BYTES_MAX / 4 * 3 / request.heapBytes();
             for (int i = 0; i < fitting; i++) {
                 assertThat(node.transact(USER, request)).isNotDone();
             }
@@ -97,6 +101,46 @@ class CommitProtocolTest {
             assertThat(node.transact(USER, request)).isCompletedExceptionally();
             cluster.deliver(Integer.MAX_VALUE);
             assertThat(cluster.await(node.transact(USER, request)).stored()).hasSize(2);
+        }
+    }
+
+    @Test
+    void requestThatWaitsForAnUnknownTopicIsChargedForItsText() throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            TransactionOperations node = cluster.startFollower().transactions;
+            var acks = new TransactionRequest.Acks(
+                    "unknown", GROUP, List.of("x".repeat(SimulatedShards.WAITING_BYTES_MAX)));
+            TransactionRequest request = new TransactionRequest(Optional.empty(), List.of(), List.of(acks), List.of());
+
+            assertThat(node.transact(USER, request)).isNotDone();
+            assertThat(node.transact(USER, request)).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void oldTransactionIsInDoubtOnlyIfItRemainsAfterTheReplicaHasCaughtUp() throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            long anHourAgo =
+                    SimulatedShards.CLOCK.millis() - Duration.ofHours(1).toMillis();
+            for (String xid : List.of("decided", "undecided")) {
+                var header = new TransactionHeader(xid, 0, 0, xid, USER, Optional.empty(), List.of());
+                cluster.apply(0, new PrepareCommand(header, anHourAgo, TransactionParts.NONE));
+            }
+            TransactionOperations node = cluster.startFollower().transactions;
+            node.step();
+            node.step();
+            assertThat(node.monitor().unfinished())
+                    .isEqualTo(new TransactionMonitor.Unfinished(2, 0, 0, Duration.ofMinutes(1), Optional.empty()));
+
+            cluster.apply(0, new DecideCommand("decided", true, false, anHourAgo));
+            assertThat(cluster.deliver(Integer.MAX_VALUE)).as("barriers").isOne();
+            node.step();
+
+            assertThat(node.monitor().unfinished().inDoubt()).isOne();
+            assertThat(node.monitor().unfinished().oldestAge()).hasHours(1);
+            assertThat(cluster.deliver(Integer.MAX_VALUE))
+                    .as("further barriers")
+                    .isZero();
         }
     }
 

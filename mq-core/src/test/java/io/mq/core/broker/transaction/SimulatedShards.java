@@ -14,6 +14,7 @@ import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.shard.TransactionMemory;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.AlterTopicCommand;
 import io.mq.core.command.Command;
@@ -84,9 +85,9 @@ final class SimulatedShards implements AutoCloseable {
         final TransactionOperations transactions;
         boolean isAlive = true;
 
-        private Node() {
+        private Node(boolean needsBarriers) {
             Shards all = new Shards(
-                    IntStream.range(0, shards.size()).mapToObj(this::connect).toList(), false);
+                    IntStream.range(0, shards.size()).mapToObj(this::connect).toList(), needsBarriers);
             StateMemory memory = new StateMemory(all.state(), new MemoryAccount(Share.QUEUE_STATE, 1 << 20));
             Appender appender = new Appender(
                     all,
@@ -109,7 +110,9 @@ final class SimulatedShards implements AutoCloseable {
                     planner,
                     null,
                     new CommitProtocol(all, appender, CLOCK, Supplier::get),
-                    new MemoryAccount(Share.JOURNAL, WAITING_BYTES_MAX),
+                    new TransactionMemory(
+                            all.all().stream().map(Shard::state).toList(),
+                            new MemoryAccount(Share.TRANSACTIONS, WAITING_BYTES_MAX)),
                     Runnable::run,
                     CLOCK,
                     random);
@@ -140,7 +143,12 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     Node startNode() {
-        return new Node();
+        return new Node(false);
+    }
+
+    /** Starts a node that needs a barrier to know that its replicas are up to date. */
+    Node startFollower() {
+        return new Node(true);
     }
 
     /** Applies a command at once, bypassing the network. */
