@@ -16,6 +16,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -66,7 +67,7 @@ class JmsQueuesIT extends WithJms {
         assertThatThrownBy(() -> fixed.send(message, 0, 4, 0)).hasMessageContaining("delivery mode");
         assertThatThrownBy(() -> fixed.send(message, 1, 10, 0)).hasMessageContaining("priority");
         assertThatThrownBy(() -> fixed.send(session.createTextMessage("x".repeat(110_000))))
-                .isInstanceOf(JMSException.class)
+                .isInstanceOf(ResourceAllocationException.class)
                 .hasMessageContaining("TOO_LARGE");
         message.setLongProperty("_AMQ_SCHED_DELIVERY", 1);
         assertThatThrownBy(() -> fixed.send(message)).hasMessageContaining("setDeliveryDelay");

@@ -28,6 +28,7 @@ public record Connection(
         CallOptions options,
         ClientLoop loop,
         Callbacks callbacks,
+        WarningThrottle warnings,
         Duration deadline,
         RandomGenerator random) {
 
@@ -42,7 +43,8 @@ public record Connection(
 
     /** Returns a copy that routes calls to this shard's leader. Must be called on the event loop. */
     public Connection forShard(int shard) {
-        return new Connection(bootstrap, routes, routes.of(shard), watch, options, loop, callbacks, deadline, random);
+        return new Connection(
+                bootstrap, routes, routes.of(shard), watch, options, loop, callbacks, warnings, deadline, random);
     }
 
     /**
@@ -53,7 +55,8 @@ public record Connection(
         CompletableFuture<Route> found = new CompletableFuture<>();
         loop.execute(() -> found.complete(routes.ofConsumers(name)));
         Route coordinator = Waiting.on(found, deadline, "find the group coordinator");
-        return new Connection(bootstrap, routes, coordinator, watch, options, loop, callbacks, deadline, random);
+        return new Connection(
+                bootstrap, routes, coordinator, watch, options, loop, callbacks, warnings, deadline, random);
     }
 
     public boolean isClosed() {

@@ -110,6 +110,7 @@ public final class Transport {
                 options,
                 loop,
                 callbacks,
+                new WarningThrottle(),
                 config.deadline,
                 random);
     }

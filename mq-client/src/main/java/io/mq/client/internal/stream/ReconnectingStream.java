@@ -183,7 +183,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     /** Schedules a new call after the current call failed with a retryable error. */
     public void lost(MqException why) {
         first.failedRetryably(why);
-        if (++failures == FAILURES_LOGGED_AT) {
+        if (++failures == FAILURES_LOGGED_AT && connection.warnings().tryAcquire(why.reason(), System.nanoTime())) {
             LOG.log(Level.WARNING, "A stream to the server keeps failing and will be retried: {0}", why.getMessage());
         }
         forget();

@@ -194,7 +194,8 @@ public final class Errors {
         return clientError(
                 Code.INVALID_ARGUMENT,
                 "MESSAGE_TOO_LARGE",
-                "the message takes %d bytes in a batch, at most %d are allowed".formatted(size, sizeMax),
+                "the message takes %d bytes in a batch, at most %d are allowed; send less, or raise the server's mq.limits.message-bytes-max and the producer's buffer size"
+                        .formatted(size, sizeMax),
                 false,
                 false);
     }

@@ -68,6 +68,8 @@ public final class JmsErrors {
                     "DISK_FULL",
                     "QUOTA_EXCEEDED",
                     "BUFFER_FULL",
+                    "MESSAGE_TOO_LARGE",
+                    "HEADERS_TOO_LARGE",
                     "RESOURCE_EXHAUSTED",
                     "TRANSACTION_TOO_LARGE" -> new ResourceAllocationException(text, code);
             case "CLIENT_CLOSED", "CONNECTION_LOST", "SUBSCRIPTION_IN_USE" -> new IllegalStateException(text, code);
