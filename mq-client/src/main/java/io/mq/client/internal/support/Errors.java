@@ -194,7 +194,7 @@ public final class Errors {
         return clientError(
                 Code.INVALID_ARGUMENT,
                 "MESSAGE_TOO_LARGE",
-                "the message takes %d bytes in a batch, at most %d are allowed; send less, or raise the server's mq.limits.message-bytes-max and the producer's buffer size"
+                "the message takes %d bytes in a batch, at most %d are allowed; send less, or raise the server's mq.limits.message-bytes-max"
                         .formatted(size, sizeMax),
                 false,
                 false);
