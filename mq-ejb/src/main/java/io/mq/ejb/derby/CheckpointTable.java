@@ -67,6 +67,11 @@ abstract class CheckpointTable<K, V> {
     /** Reads a row. The value columns come before the key columns. */
     abstract Map.Entry<K, V> read(Columns columns) throws SQLException;
 
+    /** Returns whether rows must be written one at a time, because Derby turns the streams of a batch into arrays. */
+    boolean hasStreams() {
+        return false;
+    }
+
     /** Returns the lowest schema version that can store the row. */
     int schemaFor(K key, V value) {
         return since;
@@ -159,8 +164,7 @@ abstract class CheckpointTable<K, V> {
     }
 
     /** Executes a statement once per row, in batches. */
-    private static <T> void run(Connection connection, String sql, Collection<T> rows, Binder<T> binder)
-            throws SQLException {
+    private <T> void run(Connection connection, String sql, Collection<T> rows, Binder<T> binder) throws SQLException {
         if (rows.isEmpty()) {
             return;
         }
@@ -175,7 +179,15 @@ abstract class CheckpointTable<K, V> {
         }
     }
 
-    private static <T> int[] execute(PreparedStatement statement, List<T> batch, Binder<T> binder) throws SQLException {
+    private <T> int[] execute(PreparedStatement statement, List<T> batch, Binder<T> binder) throws SQLException {
+        if (hasStreams()) {
+            int[] counts = new int[batch.size()];
+            for (int i = 0; i < counts.length; i++) {
+                binder.bind(new Parameters(statement), batch.get(i));
+                counts[i] = statement.executeUpdate();
+            }
+            return counts;
+        }
         for (T row : batch) {
             binder.bind(new Parameters(statement), row);
             statement.addBatch();

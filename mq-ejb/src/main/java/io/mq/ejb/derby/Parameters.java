@@ -1,6 +1,7 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.message.PartitionId;
+import java.io.ByteArrayInputStream;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -33,6 +34,12 @@ final class Parameters {
 
     Parameters add(byte[] value) throws SQLException {
         statement.setBytes(++last, value);
+        return this;
+    }
+
+    /** Binds a BLOB that Derby writes page by page. Of a byte array, it would hold three more copies on the heap. */
+    Parameters addStreamed(byte[] value) throws SQLException {
+        statement.setBinaryStream(++last, new ByteArrayInputStream(value), value.length);
         return this;
     }
 

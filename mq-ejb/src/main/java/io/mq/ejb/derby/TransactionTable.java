@@ -19,8 +19,13 @@ final class TransactionTable extends CheckpointTable<String, TransactionRow> {
     }
 
     @Override
+    boolean hasStreams() {
+        return true;
+    }
+
+    @Override
     void putValue(Parameters parameters, TransactionRow row) throws SQLException {
-        parameters.add(row.toBytes()).add(row.parts().plainBytes());
+        parameters.addStreamed(row.toBytes()).add(row.parts().plainBytes());
     }
 
     @Override
