@@ -1,14 +1,12 @@
 package io.mq.jms;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.mq.batch.NameEscapes;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.Topic;
 import java.io.Serializable;
-import java.util.HexFormat;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.naming.Reference;
@@ -99,23 +97,11 @@ public abstract class MqDestination implements Destination, Referenceable, Seria
         if (plain.startsWith("queue://") || plain.startsWith("topic://")) {
             throw invalid("its prefix contradicts its type; remove the prefix or use " + scheme());
         }
-        String escaped = escape(plain);
+        String escaped = NameEscapes.ofDestination(plain);
         if (escaped.length() > CHARS_MAX) {
             throw invalid("it has %d characters after escaping; use at most %d".formatted(escaped.length(), CHARS_MAX));
         }
         return escaped;
-    }
-
-    private static String escape(String plain) {
-        StringBuilder escaped = new StringBuilder(plain.length());
-        for (byte b : plain.getBytes(UTF_8)) {
-            if (b > 0 && (Character.isLetterOrDigit(b) || b == '.' || b == '_' || b == '-')) {
-                escaped.append((char) b);
-            } else {
-                escaped.append('_').append(HexFormat.of().withUpperCase().toHexDigits(b));
-            }
-        }
-        return escaped.toString();
     }
 
     private InvalidDestinationException invalid(String advice) {

@@ -1,5 +1,6 @@
 package io.mq.core.message;
 
+import io.mq.batch.NameEscapes;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.util.Map;
@@ -30,9 +31,18 @@ public final class Names {
         String shown = name.length() <= 60 ? name : name.substring(0, 60) + "…";
         throw BrokerException.of(
                 Reason.INVALID_NAME,
-                "%s '%s' is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ - (and not just '.' or '..')"
-                        .formatted(field, shown, charsMax),
+                "%s '%s' is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ - (and not just '.' or '..')%s"
+                        .formatted(field, shown, charsMax, jmsHint(field, name, charsMax)),
                 Map.of("field", field));
+    }
+
+    /** A JMS queue is a topic and a group, so the hint applies to both, but not to a consumer. */
+    private static String jmsHint(String field, String name, int charsMax) {
+        if (field.equals("consumer_id") || name.length() > charsMax) {
+            return "";
+        }
+        String escaped = NameEscapes.ofDestination(name);
+        return isValid(escaped, charsMax) ? "; for the JMS destination of that name, use '%s'".formatted(escaped) : "";
     }
 
     /** Returns the source topic's name for a dead-letter topic, or empty for any other topic. */

@@ -58,6 +58,13 @@ class NamesTest {
     }
 
     @Test
+    void errorGivesTheEscapedNameOfAJmsDestinationIfThatIsValid() {
+        assertThat(refusalOf("jms/bad")).hasMessageEndingWith("use 'jms_2Fbad'");
+        assertThat(refusalOf("..")).hasMessageNotContaining("JMS");
+        assertThat(refusalOf("/".repeat(100))).hasMessageNotContaining("JMS");
+    }
+
+    @Test
     void errorTruncatesAVeryLongName() {
         assertThat(refusalOf("x".repeat(1_000_000)).getMessage()).hasSizeLessThan(300);
     }

@@ -2,6 +2,7 @@ package io.mq.system.jms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cli.TestShell;
 import io.mq.client.Admin;
 import io.mq.client.DeliveryState;
 import io.mq.client.LeasedMessage;
@@ -22,9 +23,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** JMS destinations are ordinary topics and queue groups for gRPC, REST and operators. */
 class JmsOtherClientsIT extends WithJms {
@@ -39,6 +42,20 @@ class JmsOtherClientsIT extends WithJms {
                 .send(request.build(), BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
         return response.body();
+    }
+
+    @Test
+    void theCommandLineGivesTheNameToUseForAQueueWithASlash(@TempDir Path home) throws Exception {
+        send(session, session.createQueue("jms/bad"), "a");
+        TestShell mq = TestShell.in(home, SharedServer.running().httpUrl());
+
+        for (String command :
+                List.of("topic describe %s", "group describe %s", "dlq list %s", "publish %s b", "consume %s -e")) {
+            assertThat(mq.run(command.formatted("jms/bad")).errors())
+                    .as(command)
+                    .contains("use 'jms_2Fbad'");
+            mq.run(command.formatted("jms_2Fbad")).ok();
+        }
     }
 
     @Test

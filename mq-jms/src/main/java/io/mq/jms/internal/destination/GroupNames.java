@@ -1,5 +1,6 @@
 package io.mq.jms.internal.destination;
 
+import io.mq.batch.NameEscapes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -24,20 +25,12 @@ final class GroupNames {
 
     /** Replaces each other UTF-8 byte than a letter, digit or hyphen by an underscore and two hexadecimal digits. */
     static String escape(String text, boolean keepsDots) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        StringBuilder escaped = new StringBuilder();
-        for (byte b : bytes) {
-            if (b > 0 && (Character.isLetterOrDigit(b) || b == '-' || (keepsDots && b == '.'))) {
-                escaped.append((char) b);
-            } else {
-                escaped.append('_').append(HexFormat.of().withUpperCase().toHexDigits(b));
-            }
-        }
+        String escaped = NameEscapes.escape(text, keepsDots ? ".-" : "-");
         if (escaped.length() <= PART_CHARS_MAX) {
-            return escaped.toString();
+            return escaped;
         }
         // Escaping never yields two underscores in a row, so a shortened part cannot equal a complete one.
-        String suffix = "__" + HexFormat.of().formatHex(sha256(bytes), 0, HASH_BYTES);
+        String suffix = "__" + HexFormat.of().formatHex(sha256(text.getBytes(StandardCharsets.UTF_8)), 0, HASH_BYTES);
         return escaped.substring(0, PART_CHARS_MAX - suffix.length()) + suffix;
     }
 
