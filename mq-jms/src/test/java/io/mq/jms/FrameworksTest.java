@@ -25,6 +25,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -137,18 +139,19 @@ class FrameworksTest {
 
     /** Atomikos enlists only a resource that has the same resource manager as one that it recovers. */
     @Test
-    void openBranchesDoNotCountAsConnections() throws Exception {
+    void moreConnectionsThanASocketHasStreamsAreOneResourceManager() throws Exception {
         XAResource resource = connection.createXASession().getXAResource();
-        for (int i = 0; i < 100; i++) {
-            resource.start(new BranchId(i, "03", ""), TMNOFLAGS);
-            resource.end(new BranchId(i, "03", ""), TMSUCCESS);
-        }
-        try (XAConnection second = factory.createXAConnection()) {
-            assertThat(second.createXASession().getXAResource().isSameRM(resource))
+        List<XAConnection> others = new ArrayList<>();
+        try {
+            for (int i = 0; i < 1001; i++) {
+                others.add(factory.createXAConnection());
+                others.get(i).setClientID("client-" + i);
+            }
+            assertThat(others.get(1000).createXASession().getXAResource().isSameRM(resource))
                     .isTrue();
         } finally {
-            for (int i = 0; i < 100; i++) {
-                resource.rollback(new BranchId(i, "03", ""));
+            for (XAConnection other : others) {
+                other.close();
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.mq.jms.internal.client;
 
+import io.mq.client.ConnectionRecord;
 import io.mq.client.MqClient;
 import io.mq.client.QueueReceiver;
 import io.mq.client.ReceiverConfig;
@@ -24,8 +25,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Thread-safe. The client's callbacks run on its event loop, so they must never block or call the application.
  */
 public final class SharedClient {
-    /** A server allows 1,000 streams per socket by default, and each connection may need one for its record. */
-    private static final int CONNECTIONS_MAX = 100;
 
     /** Bounds the unused sockets and threads of an application that signs in as many users in turn. */
     private static final int IDLE_CLIENTS_MAX = 8;
@@ -48,7 +47,7 @@ public final class SharedClient {
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, Threads.detached("mq-jms-timer"));
     private final Publisher publisher;
-    private final ReceiverClients receivers;
+    private final StreamClients streams;
     private final Reachability reachability;
     private final KnownDestinations known = new KnownDestinations();
     private final Set<String> branches = ConcurrentHashMap.newKeySet();
@@ -61,7 +60,7 @@ public final class SharedClient {
     private SharedClient(Options options) {
         this.options = options;
         client = build(options);
-        receivers = new ReceiverClients(client, () -> build(options));
+        streams = new StreamClients(client, () -> build(options));
         publisher = new Publisher(client, options.retryTimeout());
         reachability = new Reachability(client, options, timer);
         timer.setRemoveOnCancelPolicy(true);
@@ -85,7 +84,7 @@ public final class SharedClient {
 
     private static SharedClient findOrCreate(Options key) throws JMSException {
         for (SharedClient shared : OPEN) {
-            if (shared.references - shared.branches.size() < CONNECTIONS_MAX && shared.options.equals(key)) {
+            if (shared.options.equals(key)) {
                 return shared;
             }
         }
@@ -133,7 +132,11 @@ public final class SharedClient {
     }
 
     public QueueReceiver openReceiver(ReceiverConfig config) {
-        return receivers.open(config);
+        return streams.open(chosen -> chosen.receiver(config), QueueReceiver::ended);
+    }
+
+    public ConnectionRecord openRecord(int maxAttempts) {
+        return streams.open(chosen -> chosen.connectionRecord(maxAttempts), ConnectionRecord::ended);
     }
 
     public Publisher publisher() {
@@ -195,7 +198,7 @@ public final class SharedClient {
             }
         }
         timer.shutdown();
-        receivers.close();
+        streams.close();
         client.close();
     }
 }

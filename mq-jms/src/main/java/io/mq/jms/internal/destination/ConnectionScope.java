@@ -114,7 +114,7 @@ public final class ConnectionScope {
             throw JmsErrors.closed("connection");
         }
         if (record == null) {
-            record = JmsErrors.call(() -> shared.client().connectionRecord(options.number(Option.MAX_ATTEMPTS)));
+            record = JmsErrors.call(() -> shared.openRecord(options.number(Option.MAX_ATTEMPTS)));
             var unused = record.ended().exceptionally(failure -> {
                 loss = failure;
                 report(failure);

@@ -1,20 +1,21 @@
 package io.mq.jms.internal.client;
 
 import io.mq.client.MqClient;
-import io.mq.client.QueueReceiver;
-import io.mq.client.ReceiverConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Spreads receivers over as many clients as they need. Each receiver holds a stream, and on a socket without a free
- * stream every send and commit would time out. A transaction can ack the messages of any client. Thread-safe.
+ * Spreads receivers and connection records over as many clients as they need. Each holds a stream, and on a socket
+ * without a free stream every send and commit would time out. A transaction can ack the messages of any client.
+ * Thread-safe.
  */
-final class ReceiverClients {
-    /** Half of a socket's 1,000 streams. Producers, connection records and requests need the rest. */
-    private static final int RECEIVERS_MAX = 500;
+final class StreamClients {
+    /** Half of a socket's 1,000 streams. Producers and requests need the rest. */
+    private static final int STREAMS_MAX = 500;
 
     private record Entry(MqClient client, Semaphore freeStreams) {}
 
@@ -22,17 +23,17 @@ final class ReceiverClients {
     private final Supplier<MqClient> newClient;
     private boolean isClosed;
 
-    ReceiverClients(MqClient first, Supplier<MqClient> newClient) {
+    StreamClients(MqClient first, Supplier<MqClient> newClient) {
         this.newClient = newClient;
-        entries.add(new Entry(first, new Semaphore(RECEIVERS_MAX)));
+        entries.add(new Entry(first, new Semaphore(STREAMS_MAX)));
     }
 
-    QueueReceiver open(ReceiverConfig config) {
+    <T> T open(Function<MqClient, T> open, Function<T, CompletableFuture<?>> ended) {
         Entry entry = reserveStream();
         try {
-            QueueReceiver receiver = entry.client.receiver(config);
-            var unused = receiver.ended().whenComplete((nothing, failure) -> entry.freeStreams.release());
-            return receiver;
+            T stream = open.apply(entry.client);
+            var unused = ended.apply(stream).whenComplete((nothing, failure) -> entry.freeStreams.release());
+            return stream;
         } catch (RuntimeException e) {
             entry.freeStreams.release();
             throw e;
@@ -48,7 +49,7 @@ final class ReceiverClients {
                 return entry;
             }
         }
-        Entry added = new Entry(newClient.get(), new Semaphore(RECEIVERS_MAX - 1));
+        Entry added = new Entry(newClient.get(), new Semaphore(STREAMS_MAX - 1));
         entries.add(added);
         return added;
     }
