@@ -159,8 +159,7 @@ class QueueReceiverTest extends WithRealBroker {
         transaction.commit();
         receiver.ended().join();
         assertThat(queueStats().acknowledged()).isEqualTo(2);
-        // The broker removes the member just after it has ended the stream.
-        eventually(() -> assertThat(admin.deleteGroup(GROUP)).succeedsWithin(HOUR));
+        admin.deleteGroup(GROUP).join();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mq.bench.jms;
 
 import io.mq.bench.latency.Latencies;
+import io.mq.jms.internal.spi.NamedXid;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -12,7 +13,6 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ final class JmsLoad implements AutoCloseable {
             XAResource resource = session.getXAResource();
             Step send = sender(session, 1);
             return finish(repeat(() -> {
-                Xid xid = new RandomXid(UUID.randomUUID());
+                Xid xid = NamedXid.random();
                 resource.start(xid, XAResource.TMNOFLAGS);
                 send.run();
                 resource.end(xid, XAResource.TMSUCCESS);
@@ -208,22 +208,5 @@ final class JmsLoad implements AutoCloseable {
 
     private interface Step {
         void run() throws Exception;
-    }
-
-    private record RandomXid(UUID id) implements Xid {
-        @Override
-        public int getFormatId() {
-            return 1;
-        }
-
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return id.toString().getBytes(StandardCharsets.US_ASCII);
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return new byte[] {1};
-        }
     }
 }

@@ -152,6 +152,10 @@ final class Dispatcher {
         members.stream().filter(which).toList().forEach(member -> removeNow(member, last -> member.end(last, reason)));
     }
 
+    void afterPendingTasks(Runnable task) {
+        serialExecutor.execute(task);
+    }
+
     void wake() {
         serialExecutor.wake();
     }

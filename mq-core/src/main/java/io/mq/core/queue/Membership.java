@@ -191,6 +191,11 @@ public final class Membership extends Member {
         });
     }
 
+    /** Runs a task that must not block, once an earlier {@link #leave} has taken effect. */
+    public void afterLeaving(Runnable task) {
+        dispatcher.afterPendingTasks(task);
+    }
+
     private void releaseOrShortenLeases(Topic topic, Backlog backlog, LeaveReason leaveReason) {
         boolean isGone = leaveReason == LeaveReason.GONE;
         long graceEnd = context.now() + GRACE.toMillis();

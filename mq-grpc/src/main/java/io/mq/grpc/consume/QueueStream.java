@@ -6,7 +6,6 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.Membership;
-import io.mq.core.queue.Membership.LeaveReason;
 import io.mq.core.session.Session;
 import io.mq.grpc.flow.ConsumerCredit;
 import io.mq.grpc.flow.OutboundFlow;
@@ -237,8 +236,8 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     private void completeIfSettled() {
-        if (isHalfClosed && settling == 0 && leave(LeaveReason.FINISHED)) {
-            call.onCompleted();
+        if (isHalfClosed && settling == 0) {
+            finish();
         }
     }
 

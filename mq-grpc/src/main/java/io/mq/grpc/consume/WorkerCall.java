@@ -203,6 +203,18 @@ abstract class WorkerCall<A> implements Worker {
         }
     }
 
+    /** Ends the call normally. A client that sees the end can delete the group, so the member must be gone by then. */
+    final void finish() {
+        if (!leave(LeaveReason.FINISHED)) {
+            return;
+        }
+        if (membership == null) {
+            call.onCompleted();
+        } else {
+            membership.afterLeaving(() -> loop.execute(call::onCompleted));
+        }
+    }
+
     public final void cancelled() {
         outbound.end();
         leave(LeaveReason.GONE);
