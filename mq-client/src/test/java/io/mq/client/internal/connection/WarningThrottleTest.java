@@ -14,6 +14,7 @@ class WarningThrottleTest {
         assertThat(throttle.tryAcquire("NOT_LEADER", 0)).isTrue();
         assertThat(throttle.tryAcquire("NOT_LEADER", 1)).isFalse();
         assertThat(throttle.tryAcquire("DISK_FULL", 1)).isTrue();
-        assertThat(throttle.tryAcquire("NOT_LEADER", Duration.ofSeconds(10).toNanos())).isTrue();
+        assertThat(throttle.tryAcquire("NOT_LEADER", Duration.ofSeconds(10).toNanos()))
+                .isTrue();
     }
 }
