@@ -8,7 +8,11 @@ import io.mq.core.memory.Share;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.netty.util.internal.PlatformDependent;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -100,6 +104,32 @@ class PausedStreamsTest {
         resumeStreams();
 
         assertWritten(stream, 40);
+    }
+
+    @Test
+    void bufferedFramesDoNotKeepTheSocketsReadBuffers() throws Exception {
+        try (RawHttp2 client = RawHttp2.connect(server.address()).awaitSettings()) {
+            client.beginCall(1, "mq.MessageQueueService/Publish");
+            client.data(1, ByteBuffer.allocate(5).put((byte) 0).putInt(100_000).array());
+            long before = directBytes();
+
+            for (int i = 0; i < 8000; i++) {
+                client.data(1, new byte[1]);
+                client.filler();
+            }
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> requests.used() >= 8000);
+            assertThat(directBytes() - before).isLessThan(24 << 20);
+        }
+    }
+
+    /** Depending on the JVM's options, either Netty or the JDK counts Netty's buffers. */
+    private static long directBytes() {
+        return PlatformDependent.usedDirectMemory()
+                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     @Test

@@ -36,6 +36,9 @@ final class ClientStreams {
 
         /** Returns whether the call's receive window should be small, so that the server buffers less request data. */
         boolean wantsSmallWindow();
+
+        /** Returns whether the frame must be copied, so that it occupies no more memory than was reported. */
+        boolean wantsCopy(int bytes);
     }
 
     private final Channel connection;
@@ -164,7 +167,16 @@ final class ClientStreams {
                     resizeWindow(stream, receiver.wantsSmallWindow());
                 }
             }
-            return super.onDataRead(context, id, data, padding, isLast);
+            if (receiver == null || !receiver.wantsCopy(data.readableBytes())) {
+                return super.onDataRead(context, id, data, padding, isLast);
+            }
+            // A frame is a slice of the socket's read buffer, and would keep all of that buffer in memory.
+            ByteBuf copy = context.alloc().directBuffer(data.readableBytes()).writeBytes(data);
+            try {
+                return super.onDataRead(context, id, copy, padding, isLast);
+            } finally {
+                copy.release();
+            }
         }
 
         /**

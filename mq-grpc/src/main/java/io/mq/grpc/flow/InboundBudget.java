@@ -39,6 +39,12 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     /** The size up to which gRPC grows the HTTP/2 window of a stream. */
     private static final int WINDOW_BYTES_MAX = 8 << 20;
 
+    /** A frame of 16 KiB can keep two read buffers of 64 KiB in memory, after other calls have freed their parts. */
+    private static final int UNCOPIED_OVERHEAD = 8;
+
+    /** Smaller frames would have a much higher overhead, and are cheap to copy. */
+    private static final int SMALL_FRAME_BYTES = 8 << 10;
+
     /** A call with at most this many buffered bytes is never ended to free memory. */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -150,6 +156,13 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
             // Never shrink the window of a single-request call. Its request would arrive more slowly, and hold its
             // memory for longer.
             return !isSingleRequest && (memory.isHalfFull() || memory.used() + WINDOW_BYTES_MAX > memory.limit());
+        }
+
+        @Override
+        public boolean wantsCopy(int bytes) {
+            boolean joinsEarlierFrames = pending > bytes;
+            return (joinsEarlierFrames && bytes < SMALL_FRAME_BYTES)
+                    || memory.used() > memory.limit() / UNCOPIED_OVERHEAD;
         }
 
         @Override
