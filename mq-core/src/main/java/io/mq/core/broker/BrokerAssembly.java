@@ -372,6 +372,7 @@ final class BrokerAssembly {
                 new QueueShards(shards, topics, publisher, appender, admission, starter, configurer),
                 shards.state(),
                 delivery,
+                threads.search(),
                 config.delivery(),
                 queueMemory,
                 memory.account(Share.BACKGROUND),

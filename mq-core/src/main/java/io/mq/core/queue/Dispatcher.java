@@ -74,6 +74,9 @@ final class Dispatcher {
     /** The number of members whose selection is not plain. */
     private int selective;
 
+    /** Whether the last step used up its budget in a search for matching messages. */
+    private volatile boolean isSearching;
+
     /** The dispatcher's state for one partition. */
     private static final class Source {
         boolean isBusy;
@@ -108,7 +111,7 @@ final class Dispatcher {
         this.topic = topic;
         this.onLeft = onLeft;
         this.firstPartition = context.random().nextInt(topic.partitions());
-        this.serialExecutor = new SerialQueueExecutor(context.delivery().executor(), this::step);
+        this.serialExecutor = new SerialQueueExecutor(this::schedule, this::step);
     }
 
     void add(Member member) {
@@ -167,6 +170,14 @@ final class Dispatcher {
                         member instanceof Membership && member.request.name().equals(name));
     }
 
+    private void schedule(Runnable task) {
+        if (isSearching) {
+            context.scan(task);
+        } else {
+            context.delivery().execute(task);
+        }
+    }
+
     private long nanoTime() {
         return context.delivery().nanoClock().getAsLong();
     }
@@ -181,6 +192,7 @@ final class Dispatcher {
     }
 
     private void step() {
+        isSearching = false;
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
             // The topic is gone from this node, so there is nothing to dispatch. Dispatchers.end will end the members
@@ -214,7 +226,7 @@ final class Dispatcher {
                     .filter(credit -> credit.messages() > 0)
                     .collect(Collectors.toCollection(ArrayList::new));
             for (Offer offer : offers) {
-                if (offer.source.isBusy || withCredit.isEmpty()) {
+                if (offer.source.isBusy || withCredit.isEmpty() || isSearching) {
                     continue;
                 }
                 if (selective > 0) {
@@ -316,8 +328,8 @@ final class Dispatcher {
     }
 
     private void leaseSelected(Offer offer, List<MemberCredit> withCredit, RetryPolicy retries) {
-        LeasePlanner planner =
-                planners.computeIfAbsent(offer.queue, queue -> new LeasePlanner(context, queue, this::wake));
+        LeasePlanner planner = planners.computeIfAbsent(
+                offer.queue, queue -> new LeasePlanner(context, queue, this::wake, () -> searchLater(queue)));
         offer.source.download = null;
         backlog(offer.queue)
                 .flatMap(backlog -> planner.propose(topic, backlog, offer.backlogSummary, withCredit, retries))
@@ -325,6 +337,13 @@ final class Dispatcher {
                     track(offer, proposal, List.copyOf(withCredit));
                     withCredit.removeIf(credit -> credit.member().hasLeaseInFlight);
                 });
+    }
+
+    /** Ends this step, so that a search of many partitions does not hold the thread. The next partition goes first. */
+    private void searchLater(QueueId queue) {
+        isSearching = true;
+        firstPartition = queue.partition().partition() + 1;
+        wake();
     }
 
     private void leaseOldest(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {

@@ -10,6 +10,7 @@ import io.mq.core.command.LeaseCommand.Admission;
 import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
@@ -32,6 +33,7 @@ final class LeasePlanner {
     private final QueueContext context;
     private final QueueId queue;
     private final Runnable planAgain;
+    private final Runnable searchAgain;
     private final Map<Selection, SelectionIndex> indexes = new HashMap<>();
 
     /** Whether a member had credit left after the last round, but no matching message. */
@@ -43,11 +45,15 @@ final class LeasePlanner {
     record Proposal(
             List<MemberCredit> chosen, List<LeaseDemand> demands, CompletableFuture<List<List<Granted>>> result) {}
 
-    /** @param planAgain requests another round, after other tasks have had their turn */
-    LeasePlanner(QueueContext context, QueueId queue, Runnable planAgain) {
+    /**
+     * @param planAgain requests another round, after other tasks have had their turn
+     * @param searchAgain runs instead of {@code planAgain} if the round has used up its budget
+     */
+    LeasePlanner(QueueContext context, QueueId queue, Runnable planAgain, Runnable searchAgain) {
         this.context = context;
         this.queue = queue;
         this.planAgain = planAgain;
+        this.searchAgain = searchAgain;
     }
 
     void remove(Member member) {
@@ -125,7 +131,7 @@ final class LeasePlanner {
             }
             if ((wantsMore && capacity > 0 && !readsLog)
                     || competitors.keySet().stream().map(indexes::get).anyMatch(index -> index.isBehind(scan))) {
-                planAgain.run();
+                (scan.hasBudget() ? planAgain : searchAgain).run();
             }
             return result;
         }
@@ -136,12 +142,13 @@ final class LeasePlanner {
                     .map(indexes::get)
                     .sorted(Comparator.comparingLong(index -> index.lastTurn))
                     .toList();
+            Filter groupFilter = context.state().filter(queue.group());
             for (SelectionIndex index : inTurn) {
                 if (scan.hasBudget()) {
                     index.lastTurn = ++turns;
                 }
                 try {
-                    index.advance(scan, context.state().filter(queue.group()));
+                    index.advance(scan, groupFilter);
                 } catch (SegmentNotCachedException e) {
                     miss = e;
                 }

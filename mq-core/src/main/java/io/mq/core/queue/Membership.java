@@ -135,13 +135,15 @@ public final class Membership extends Member {
         return context.host()
                 .nearlyCaughtUp(topic)
                 .thenComposeAsync(
-                        done -> expire(topic, isLost), context.delivery().executor());
+                        done -> expire(topic, previousStreamId, isLost),
+                        context.delivery().executor());
     }
 
-    private CompletableFuture<?> expire(Topic topic, Predicate<Lease> which) {
+    private CompletableFuture<?> expire(Topic topic, long memberId, Predicate<Lease> which) {
         return QueueContext.all(IntStream.range(0, topic.partitions())
                 .mapToObj(partition -> backlog(topic, partition))
                 .flatMap(Optional::stream)
+                .filter(backlog -> backlog.heldBy(memberId) > 0)
                 .map(backlog -> context.settleAll(
                         topic,
                         backlog.id(),

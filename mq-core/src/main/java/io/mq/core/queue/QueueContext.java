@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -35,6 +37,7 @@ record QueueContext(
         QueueHost host,
         StateView state,
         DeliveryContext delivery,
+        Executor search,
         StoredRecords records,
         Intake intake,
         StateMemory memory,
@@ -63,15 +66,24 @@ record QueueContext(
         return delivery.downloads();
     }
 
-    /** Runs a task on a thread that may block on the disk. */
-    <T> CompletableFuture<T> read(Supplier<T> reading) {
-        return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, delivery::execute);
+    /** Runs a task that reads many messages, on threads that deliveries do not need. */
+    void scan(Runnable task) {
+        try {
+            search.execute(task);
+        } catch (RejectedExecutionException e) {
+            // The search threads stop first, and consumers must still learn of the shutdown.
+            delivery.execute(task);
+        }
+    }
+
+    private <T> CompletableFuture<T> read(Supplier<T> reading) {
+        return CompletableFuture.completedFuture(reading).thenApplyAsync(Supplier::get, this::scan);
     }
 
     /**
-     * Like {@link #read}, but retries the task if a record that it needs is not on this node yet. The record may be in
-     * tiered storage, or a backlog may refer to a new dead letter or copy shortly before that record is readable. The
-     * task must have no side effects.
+     * Runs a task on a thread that may block on the disk, and retries it if a record that it needs is not on this node
+     * yet. The record may be in tiered storage, or a backlog may refer to a new dead letter or copy shortly before that
+     * record is readable. The task must have no side effects.
      */
     <T> CompletableFuture<T> query(Supplier<T> reading) {
         return query(reading, () -> 0);
@@ -86,7 +98,7 @@ record QueueContext(
     }
 
     /**
-     * Like {@link #read}, for a task that reads records and then submits a command. The task starts only after memory
+     * Runs a task that reads records and then submits a command. The task starts only after memory
      * has been reserved for it in the {@code background} budget.
      */
     <T> CompletableFuture<T> readAndSubmit(Supplier<CompletableFuture<T>> work) {
@@ -123,13 +135,13 @@ record QueueContext(
     }
 
     /** Submits any number of settlements, in as many commands as they need. */
-    CompletableFuture<Void> settleAll(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
-        List<CompletableFuture<?>> commands = new ArrayList<>();
+    CompletableFuture<?> settleAll(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        List<CompletableFuture<List<Optional<DeliveryState>>>> commands = new ArrayList<>();
         for (int from = 0; from < settlements.size(); from += MESSAGES_MAX) {
             commands.add(
                     settle(topic, queue, settlements.subList(from, Math.min(settlements.size(), from + MESSAGES_MAX))));
         }
-        return CompletableFuture.allOf(commands.toArray(CompletableFuture<?>[]::new));
+        return all(commands);
     }
 
     <R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -49,13 +50,14 @@ public final class Queues {
             QueueHost host,
             StateView state,
             DeliveryContext delivery,
+            Executor search,
             DeliveryConfig config,
             StateMemory memory,
             MemoryAccount background,
             RandomGenerator random) {
         StoredRecords records = new StoredRecords(state, delivery);
         this.context = new QueueContext(
-                host, state, delivery, records, new Intake(state, records, memory), memory, background, random);
+                host, state, delivery, search, records, new Intake(state, records, memory), memory, background, random);
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context);
         this.operations = new QueueOperations(context, dispatchers);

@@ -1,11 +1,11 @@
 package io.mq.core.queue;
 
+import io.mq.core.error.BrokerException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -25,6 +25,7 @@ final class SerialQueueExecutor implements Executor {
      */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
+    /** @param pool throws a {@link BrokerException} after shutdown */
     SerialQueueExecutor(Executor pool, Runnable step) {
         this.pool = pool;
         this.step = step;
@@ -45,7 +46,7 @@ final class SerialQueueExecutor implements Executor {
     private void schedule() {
         try {
             pool.execute(this::drain);
-        } catch (RejectedExecutionException e) {
+        } catch (BrokerException e) {
             LOG.log(Level.DEBUG, "A queue task was scheduled after shutdown");
         }
     }

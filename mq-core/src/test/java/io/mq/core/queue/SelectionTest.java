@@ -158,6 +158,23 @@ class SelectionTest extends QueueFixture {
     }
 
     @Test
+    void listingDoesNotUseTheDeliveryThreads() throws IOException {
+        fixture.set("mq.delivery.threads", "1").restart();
+        select("n < 0");
+        publish(with("m", "n", 1));
+        CompletableFuture<Void> listed = new CompletableFuture<Void>().orTimeout(1, TimeUnit.MINUTES);
+        var fetchOnTheOnlyThread = fixture.broker().reader().fetch(TOPIC, 0, 0, 1, 1000, Duration.ZERO, bytes -> {
+            listed.join();
+            return true;
+        });
+
+        assertThat(browse("n = 1", 10)).containsExactly("m");
+
+        listed.complete(null);
+        fetchOnTheOnlyThread.join();
+    }
+
+    @Test
     void replyIsFoundBehindThousandsOfOthers() {
         publish(5000, i -> with("m" + i, "JMSCorrelationID", i));
 

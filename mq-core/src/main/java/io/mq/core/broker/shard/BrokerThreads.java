@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param delivery reads stored messages and delivers them to subscribers
  * @param maintenance runs maintenance tasks such as checkpoints, retention and scrubbing
  * @param sampler samples the statistics for the overview
- * @param search runs topic searches, so that they do not delay consumers
+ * @param search searches topics and queues, so that this does not delay consumers
  * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
  * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
@@ -40,7 +40,7 @@ public record BrokerThreads(
     private static final int MAINTENANCE_THREADS = 3;
 
     /**
-     * All topic searches share this many threads, which limits their total CPU use. The pool adds extra threads only to
+     * All searches share this many threads, which limits their total CPU use. The pool adds extra threads only to
      * read large batches.
      */
     private static final int SEARCH_THREADS = 2;
