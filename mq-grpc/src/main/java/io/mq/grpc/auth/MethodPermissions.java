@@ -85,6 +85,8 @@ public final class MethodPermissions {
                 "DescribeTopic",
                 "AlterTopic",
                 "DeleteTopic",
+                "PurgeTopic",
+                "PurgeConsumerGroup",
                 "FetchOffsets",
                 "Seek",
                 "ListConsumerGroups",
