@@ -113,6 +113,8 @@ public final class MethodPermissions {
                 "DecideTransaction",
                 "ListTransactions",
                 "ForgetTransaction",
+                "ListScheduled",
+                "CancelMatchingScheduled",
                 "CancelScheduled");
     }
 
