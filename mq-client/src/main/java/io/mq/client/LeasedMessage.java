@@ -84,6 +84,15 @@ public final class LeasedMessage extends MessageContent {
         leaseLost = true;
     }
 
+    /**
+     * Makes this exception the failure reason if a receiver redelivers the message, for example after a rollback.
+     *
+     * @hidden for internal use only
+     */
+    public void recordFailure(Throwable failure) {
+        lease().recordFailure(failure);
+    }
+
     @Override
     public String toString() {
         return new TopicPartition(topic(), partition()) + "@" + offset();

@@ -1,6 +1,7 @@
 package io.mq.client;
 
 import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.FailureReasons;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
@@ -15,9 +16,6 @@ public final class SettleException extends RuntimeException {
 
     /** The longest nack delay that the server accepts. */
     private static final Duration DELAY_MAX = Duration.ofDays(366);
-
-    /** The length to which the server truncates a reason. */
-    private static final int REASON_CHARS_MAX = 1000;
 
     private final Settlement settlement;
 
@@ -76,7 +74,7 @@ public final class SettleException extends RuntimeException {
         String text = Objects.requireNonNullElse(reason, "");
         return Settlement.newBuilder()
                 .setAction(action)
-                .setReason(text.substring(0, Math.min(text.length(), REASON_CHARS_MAX)));
+                .setReason(FailureReasons.truncate(text, FailureReasons.CHARS_MAX));
     }
 
     /**

@@ -4,7 +4,6 @@ import io.mq.jms.internal.spi.ProviderConsumer.Pending;
 import io.mq.ra.connection.PhysicalSession;
 import io.mq.ra.connection.SessionXaResource;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
@@ -53,7 +52,7 @@ final class Endpoint implements AutoCloseable {
                 }
                 pending.consume();
                 isConsumed = true;
-                isProcessed = tryOnMessage(pending.message());
+                isProcessed = tryOnMessage(pending);
             } finally {
                 endpoint.afterDelivery();
             }
@@ -72,13 +71,14 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    private boolean tryOnMessage(Message message) {
+    private boolean tryOnMessage(Pending pending) {
         try {
-            ((MessageListener) endpoint).onMessage(message);
+            ((MessageListener) endpoint).onMessage(pending.message());
             return true;
         } catch (RuntimeException | Error e) {
             // The container logs the failure, and decides whether its transaction rolls back.
             LOG.log(Level.FINE, "a message-driven bean has failed", e);
+            pending.recordFailure(e);
             return false;
         }
     }

@@ -1,6 +1,7 @@
 package io.mq.client.internal.worker;
 
 import io.mq.client.LeasedMessage;
+import io.mq.client.internal.support.FailureReasons;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
@@ -70,6 +71,9 @@ public final class Lease {
     /** Written by the thread that runs the transaction. */
     volatile Enlistment enlistment = Enlistment.NONE;
 
+    /** Why the application could not process the message, or null. Written by the application's thread. */
+    private volatile String failureReason;
+
     private final Duration length;
     private Phase phase = Phase.WAITING;
 
@@ -90,6 +94,17 @@ public final class Lease {
         this.firstOfResponse = firstOfResponse;
         this.length = length;
         this.endNanos = nowNanos + length.toNanos();
+    }
+
+    public void recordFailure(Throwable failure) {
+        failureReason = FailureReasons.of(failure);
+    }
+
+    /** Gives a nack the recorded failure as its reason, if there is one. */
+    Settlement withFailureReason(Settlement nack) {
+        return failureReason == null
+                ? nack
+                : nack.toBuilder().setReason(failureReason).build();
     }
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */

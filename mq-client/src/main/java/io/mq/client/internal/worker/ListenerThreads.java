@@ -5,6 +5,7 @@ import io.mq.client.QueueListener;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
 import io.mq.client.internal.connection.Callbacks;
+import io.mq.client.internal.support.FailureReasons;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.lang.System.Logger;
@@ -109,7 +110,7 @@ final class ListenerThreads {
         } catch (Throwable e) {
             // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
             LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, e);
-            return SettleException.nack(e.toString()).settlement();
+            return SettleException.nack(FailureReasons.of(e)).settlement();
         }
     }
 

@@ -169,7 +169,9 @@ public final class ReceiverSession extends WorkerSession {
     }
 
     private void nack(List<Lease> polled) {
-        polled.stream().filter(leases::isUnsettled).forEach(lease -> leases.settle(lease, redelivery));
+        polled.stream()
+                .filter(leases::isUnsettled)
+                .forEach(lease -> leases.settle(lease, lease.withFailureReason(redelivery)));
     }
 
     public void releasePrefetched() {

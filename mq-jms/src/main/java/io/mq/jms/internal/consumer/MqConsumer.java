@@ -124,6 +124,11 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
         }
 
         @Override
+        public void recordFailure(Throwable failure) {
+            delivery.leased().recordFailure(failure);
+        }
+
+        @Override
         public void release() {
             if (!isDecided) {
                 isDecided = true;
@@ -227,6 +232,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             return true;
         } catch (Throwable e) { // Whatever a listener throws, the session's other listeners still need this thread.
             LOG.log(Level.WARNING, "A MessageListener failed on " + delivery.leased(), e);
+            delivery.leased().recordFailure(e);
             return false;
         }
     }

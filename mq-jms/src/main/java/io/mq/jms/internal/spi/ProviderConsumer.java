@@ -21,6 +21,9 @@ public interface ProviderConsumer {
         /** Adds the message to the session's current transaction, or else applies the acknowledgement mode. */
         void consume() throws JMSException;
 
+        /** Makes this exception the failure reason if the message is rolled back or recovered. */
+        void recordFailure(Throwable failure);
+
         /** Returns the message to its queue without counting a delivery. */
         void release();
     }
