@@ -469,6 +469,7 @@ paths:
           schema: { type: integer, format: int32, minimum: 0, maximum: 1000, default: 100 }
         - $ref: '#/components/parameters/cause'
         - $ref: '#/components/parameters/reason'
+        - $ref: '#/components/parameters/reasonPattern'
       responses:
         '200':
           description: "One page, sorted by partition and offset"
@@ -494,6 +495,7 @@ paths:
         - $ref: '#/components/parameters/encoding'
         - $ref: '#/components/parameters/cause'
         - $ref: '#/components/parameters/reason'
+        - $ref: '#/components/parameters/reasonPattern'
       responses:
         '200':
           description: "One QueuedMessage per line; if the export fails midway, the last line has a Problem in its error member"
@@ -590,7 +592,7 @@ paths:
     get:
       operationId: listFailureReasons
       tags: [queues]
-      summary: "Count dead or parked messages by failure reason"
+      summary: "Count dead or parked messages by failure reason and its pattern"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -598,9 +600,17 @@ paths:
           in: query
           description: "The state of the messages"
           schema: { type: string, enum: [dead, parked], default: dead }
+        - $ref: '#/components/parameters/search'
+        - $ref: '#/components/parameters/cause'
+        - $ref: '#/components/parameters/reason'
+        - $ref: '#/components/parameters/reasonPattern'
+        - name: near
+          in: query
+          description: "Limits patterns to the three that resemble this text most"
+          schema: { type: string }
       responses:
         '200':
-          description: "The 100 most frequent reasons"
+          description: "The 100 most frequent patterns and reasons"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/FailureReasonList' }
@@ -613,7 +623,7 @@ paths:
     post:
       operationId: discardMessages
       tags: [queues]
-      summary: "Discard dead or parked messages: all, selected ones, or those with a given cause or reason"
+      summary: "Discard dead or parked messages: all, selected ones, or those that match a filter"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -1746,6 +1756,11 @@ components:
       name: reason
       in: query
       description: "Only messages with exactly this reason; empty for those without one"
+      schema: { type: string }
+    reasonPattern:
+      name: pattern
+      in: query
+      description: "Only messages whose reason has exactly this pattern, as listed by reasons"
       schema: { type: string }
     onlyPartition:
       name: partition

@@ -11,12 +11,10 @@ import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Lists and searches the messages of a queue group in one topic. Its methods may block on disk reads. */
 final class Browser {
@@ -72,9 +70,7 @@ final class Browser {
         Page(Listing.Request request) {
             this.request = request;
             this.isWaiting = request.state() == DeliveryState.READY;
-            boolean takesAll = request.search().isEmpty()
-                    && request.selector().isAll()
-                    && request.failure().equals(FailureFilter.ANY);
+            boolean takesAll = request.selector().isAll() && request.failure().equals(FailureFilter.ANY);
             this.left = takesAll && !isWaiting ? request.size() : SCANNED_MAX;
         }
 
@@ -139,7 +135,7 @@ final class Browser {
             ListedMessage message = listed(backlog, item, record.get());
             int bytes = sizeOf(message);
             scannedBytes += bytes;
-            if (request.failure().admits(item, message.explanation()::reason) && mentions(message, request.search())) {
+            if (request.failure().admits(item, message.explanation()::reason, () -> record.map(QueuedRecord::record))) {
                 found.add(message);
                 foundBytes += bytes;
             }
@@ -172,6 +168,11 @@ final class Browser {
     }
 
     private Optional<Record> content(Place place) {
+        return content(context, topic, place);
+    }
+
+    /** Reads a record as listings show it, and searches see it. */
+    static Optional<Record> content(QueueContext context, Topic topic, Place place) {
         try {
             return context.records().content(topic, place);
         } catch (BrokerException e) {
@@ -184,18 +185,5 @@ final class Browser {
         return RecordCodec.weightOf(listed.message().record())
                 + listed.original().map(RecordCodec::weightOf).orElse(0)
                 + listed.explanation().text().length();
-    }
-
-    private static boolean mentions(ListedMessage listed, String text) {
-        Record record = listed.message().record();
-        return listed.explanation().reason().contains(text)
-                || record.headers().stream()
-                        .anyMatch(header ->
-                                header.name().contains(text) || header.value().contains(text))
-                || Stream.concat(record.key().stream(), Stream.of(record.payload()))
-                        .anyMatch(bytes -> StandardCharsets.UTF_8
-                                .decode(bytes.duplicate())
-                                .toString()
-                                .contains(text));
     }
 }

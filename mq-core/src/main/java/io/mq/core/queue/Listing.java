@@ -20,12 +20,10 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
      * A request for one page.
      *
      * @param state {@code READY} stands for all messages that wait for a consumer: ready, blocked and unread
-     * @param search text that must occur in the payload, key, a header or the failure reason; empty to match all
      * @param size the page size; 0 means 100
      * @param token the {@code nextToken} of the previous page; empty for the first page
      */
-    public record Request(
-            DeliveryState state, String search, FailureFilter failure, Filter selector, int size, String token) {
+    public record Request(DeliveryState state, FailureFilter failure, Filter selector, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
         public Request {
@@ -34,22 +32,19 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
                         "state",
                         "must be ready, leased, delayed, blocked, parked or dead; read the topic to see other messages");
             }
-            if (search.length() > 256) {
-                throw Bounds.invalid("search", "must have at most 256 characters");
-            }
             size = size == 0 ? 100 : Bounds.require("page_size", size, 1, QueueContext.MESSAGES_MAX);
         }
 
         public Request(DeliveryState state, String search, int size, String token) {
-            this(state, search, FailureFilter.ANY, size, token);
+            this(state, FailureFilter.containing(search), size, token);
         }
 
-        public Request(DeliveryState state, String search, FailureFilter failure, int size, String token) {
-            this(state, search, failure, Filter.ALL, size, token);
+        public Request(DeliveryState state, FailureFilter failure, int size, String token) {
+            this(state, failure, Filter.ALL, size, token);
         }
 
         public Request withSelector(String text) {
-            return new Request(state, search, failure, Filter.parse("selector", text), size, token);
+            return new Request(state, failure, Filter.parse("selector", text), size, token);
         }
 
         static List<Status> statusesOf(DeliveryState state) {

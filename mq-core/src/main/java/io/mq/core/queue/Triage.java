@@ -7,31 +7,23 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
-import io.mq.core.storage.SegmentNotCachedException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Counts, discards or redrives a queue group's dead or parked messages by the cause and reason of their failure. It
+ * Counts, discards or redrives a queue group's dead or parked messages that match a {@link FailureFilter}. It
  * works in steps, so an operation that fails may be partly done. Repeating the request completes it.
  *
  * <p>Thread-safe and non-blocking.
  */
 public final class Triage {
-    /**
-     * The number of messages to examine before giving the delivery thread to other tasks. Each message may require
-     * reading a dead letter.
-     */
-    private static final int STEP_MESSAGES = 128;
-
     private final QueueContext context;
     private final QueueOperations operations;
     private final String topic;
@@ -44,11 +36,13 @@ public final class Triage {
         this.group = group;
     }
 
-    public CompletableFuture<FailureTally> tally(DeliveryState state) {
+    public CompletableFuture<FailureTally> tally(DeliveryState state, FailureFilter filter) {
         FailureTally tally = new FailureTally();
-        return visitAll(
-                        state,
-                        (backlog, item) -> tally.add(item, context.records().reasonOf(item)))
+        return visit(
+                        List.of(state),
+                        Optional.empty(),
+                        filter,
+                        (place, item) -> tally.add(item, context.records().reasonOf(item)))
                 .thenApply(done -> tally);
     }
 
@@ -56,9 +50,7 @@ public final class Triage {
      * Discards the matching messages and returns their number. A message that changes state meanwhile is not discarded.
      */
     public CompletableFuture<Integer> discard(DiscardRequest request) {
-        return request.messages()
-                .map(named -> selectAmong(named, request.state(), request.filter()))
-                .orElseGet(() -> select(request.state(), request.filter()))
+        return select(List.of(request.state()), request.messages(), request.filter())
                 .thenCompose(messages -> {
                     int expected = request.expected().orElse(messages.size());
                     if (expected != messages.size()) {
@@ -82,19 +74,28 @@ public final class Triage {
         return discarded;
     }
 
-    /** Redrives the matching dead messages as one job. If none match, the current job is unchanged. */
-    public CompletableFuture<RedriveProgress> redrive(FailureFilter filter, int perSecond) {
-        return select(DeliveryState.DEAD, filter).thenCompose(messages -> {
-            CompletableFuture<RedriveProgress> progress =
-                    operations.redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW));
-            List<List<MessagePlace>> parts = partsOf(messages);
-            for (int i = 0; i < parts.size(); i++) {
-                RedriveRequest request = new RedriveRequest(RedriveRequest.Action.START, parts.get(i), perSecond);
-                boolean continues = i > 0;
-                progress = progress.thenCompose(before -> operations.redrive(topic, group, request, continues));
-            }
-            return progress;
-        });
+    /**
+     * Redrives the matching messages as one job, and completes when the whole selection is durable. If none match, the
+     * current job is unchanged.
+     */
+    public CompletableFuture<RedriveSelection.Result> redrive(RedriveSelection selection) {
+        RedriveRequest start = selection.start();
+        Optional<List<MessagePlace>> named = Optional.of(start.messages()).filter(some -> !some.isEmpty());
+        return select(selection.states(), named, selection.filter())
+                .thenCompose(messages -> redrive(selection.isDryRun() ? List.of() : messages, start.perSecond())
+                        .thenApply(job -> new RedriveSelection.Result(messages.size(), job)));
+    }
+
+    private CompletableFuture<RedriveProgress> redrive(List<MessagePlace> messages, int perSecond) {
+        CompletableFuture<RedriveProgress> progress =
+                operations.redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW));
+        List<List<MessagePlace>> parts = partsOf(messages);
+        for (int i = 0; i < parts.size(); i++) {
+            RedriveRequest request = new RedriveRequest(RedriveRequest.Action.START, parts.get(i), perSecond);
+            boolean continues = i > 0;
+            progress = progress.thenCompose(before -> operations.redrive(topic, group, request, continues));
+        }
+        return progress;
     }
 
     private static List<List<MessagePlace>> partsOf(List<MessagePlace> messages) {
@@ -103,69 +104,46 @@ public final class Triage {
                 .toList();
     }
 
-    private CompletableFuture<List<MessagePlace>> select(DeliveryState state, FailureFilter filter) {
+    private CompletableFuture<List<MessagePlace>> select(
+            List<DeliveryState> states, Optional<List<MessagePlace>> named, FailureFilter filter) {
         List<MessagePlace> selected = new ArrayList<>();
-        return visitAll(state, (backlog, item) -> {
-                    if (filter.admits(item, () -> context.records().reasonOf(item))) {
-                        selected.add(new MessagePlace(backlog.id().partition().partition(), item.offset()));
-                    }
-                })
+        return visit(states, named, filter, (place, item) -> selected.add(place))
                 .thenApply(done -> selected);
     }
 
-    private CompletableFuture<List<MessagePlace>> selectAmong(
-            List<MessagePlace> named, DeliveryState state, FailureFilter filter) {
-        List<MessagePlace> selected = new ArrayList<>();
+    private CompletableFuture<Void> visit(
+            List<DeliveryState> states,
+            Optional<List<MessagePlace>> named,
+            FailureFilter filter,
+            BiConsumer<MessagePlace, Item> visitor) {
         return context.upToDate(group, topic).thenCompose(found -> {
-            Deque<MessagePlace> rest = new ArrayDeque<>(new LinkedHashSet<>(named));
-            Supplier<List<MessagePlace>> selectRest = () -> {
-                for (; !rest.isEmpty(); rest.remove()) {
-                    find(found, rest.element())
-                            .filter(item -> item.status().deliveryState() == state)
-                            .filter(item ->
-                                    filter.admits(item, () -> context.records().reasonOf(item)))
-                            .ifPresent(item -> selected.add(rest.element()));
-                }
-                return selected;
-            };
-            return context.query(selectRest, rest::size);
-        });
-    }
-
-    private Optional<Item> find(Topic found, MessagePlace place) {
-        return context.state()
-                .backlog(group, found, Catalog.require(found, place.partition()).partition())
-                .flatMap(backlog -> backlog.find(place.offset()));
-    }
-
-    private CompletableFuture<Void> visitAll(DeliveryState state, BiConsumer<Backlog, Item> visitor) {
-        return context.upToDate(group, topic).thenCompose(found -> {
+            named.ifPresent(places -> places.forEach(place -> Catalog.require(found, place.partition())));
             CompletableFuture<Void> visited = CompletableFuture.completedFuture(null);
             for (Backlog backlog : context.state().backlogs(group, found)) {
-                visited = visited.thenCompose(done -> visit(backlog, state, 0, visitor));
+                int partition = backlog.id().partition().partition();
+                Optional<NavigableSet<Long>> offsets = named.map(places -> offsetsIn(partition, places));
+                for (DeliveryState state : states) {
+                    FailureScan scan = new FailureScan(context, backlog, state, offsets, item -> {
+                        if (matches(filter, found, item)) {
+                            visitor.accept(new MessagePlace(partition, item.offset()), item);
+                        }
+                    });
+                    visited = visited.thenCompose(done -> scan.run());
+                }
             }
             return visited;
         });
     }
 
-    private CompletableFuture<Void> visit(
-            Backlog backlog, DeliveryState state, long fromOffset, BiConsumer<Backlog, Item> visitor) {
-        return context.downloadAndSubmit(() -> {
-            List<Item> items = Browser.items(backlog, state, fromOffset, STEP_MESSAGES);
-            for (Item item : items) {
-                try {
-                    visitor.accept(backlog, item);
-                } catch (SegmentNotCachedException miss) {
-                    if (item.offset() == fromOffset) {
-                        throw miss;
-                    }
-                    // Start a new step here, because repeating this one would visit the earlier messages twice.
-                    return visit(backlog, state, item.offset(), visitor);
-                }
-            }
-            return items.size() < STEP_MESSAGES
-                    ? CompletableFuture.completedFuture(null)
-                    : visit(backlog, state, items.get(items.size() - 1).offset() + 1, visitor);
-        });
+    private boolean matches(FailureFilter filter, Topic found, Item item) {
+        return filter.admits(
+                item, () -> context.records().reasonOf(item), () -> Browser.content(context, found, item.content()));
+    }
+
+    private static NavigableSet<Long> offsetsIn(int partition, List<MessagePlace> places) {
+        return places.stream()
+                .filter(place -> place.partition() == partition)
+                .map(MessagePlace::offset)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -22,6 +22,7 @@ import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.QueueOperations;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.RedriveSelection;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.Triage;
 import io.mq.core.queue.WorkRequest;
@@ -221,15 +222,20 @@ public final class QueueSession {
         return broker.queues().operations().redrive(topic, group, request);
     }
 
-    public CompletableFuture<RedriveProgress> redrive(String topic, String group, FailureFilter filter, int perSecond) {
-        requireVisible(filter, topic);
-        return move("redrive", topic, group, queue -> queue.triage(topic, group).redrive(filter, perSecond));
+    public CompletableFuture<RedriveSelection.Result> redrive(String topic, String group, RedriveSelection selection) {
+        requireVisible(selection.filter(), topic);
+        requireSeekPermission(topic, group);
+        Triage triage = broker.queues().operations().triage(topic, group);
+        return selection.isDryRun()
+                ? triage.redrive(selection)
+                : audited("redrive", group, () -> triage.redrive(selection));
     }
 
-    public CompletableFuture<FailureTally> tally(String topic, String group, DeliveryState state) {
+    public CompletableFuture<FailureTally> tally(
+            String topic, String group, DeliveryState state, FailureFilter filter) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return broker.queues().operations().triage(topic, group).tally(state);
+        return broker.queues().operations().triage(topic, group).tally(state, filter);
     }
 
     /** Authorizes and calls {@link Triage#discard}. */
@@ -241,11 +247,11 @@ public final class QueueSession {
     }
 
     /**
-     * Filtering by failure reason needs {@code consume} on the topic. A reason may quote the message, so the number of
+     * Filtering by content or reason needs {@code consume} on the topic. A reason may quote the message, so the number of
      * matches could reveal message content.
      */
     private void requireVisible(FailureFilter filter, String topic) {
-        if (filter.reason().isPresent()) {
+        if (filter.readsText()) {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         }
     }

@@ -33,6 +33,7 @@ import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.RedriveSelection;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
@@ -583,7 +584,7 @@ class SessionsTest {
                             .join(),
                     () -> queues.free(topic, "g", first).join(),
                     () -> queues.skip(topic, "g", first).join(),
-                    () -> queues.redrive(topic, "g", FailureFilter.ANY, 1).join(),
+                    () -> queues.redrive(topic, "g", dryRun(FailureFilter.ANY)).join(),
                     () -> queues.discard(
                                     topic,
                                     "g",
@@ -601,6 +602,25 @@ class SessionsTest {
                         () -> queues.redrive(topic, "g", RedriveRequest.of(action))
                                 .join());
             }
+        }
+    }
+
+    private static RedriveSelection dryRun(FailureFilter filter) {
+        return new RedriveSelection(
+                RedriveRequest.of(RedriveRequest.Action.START), List.of(DeliveryState.DEAD), filter, true);
+    }
+
+    @Test
+    void selectingDeadLettersByPatternOrSearchNeedsConsume() {
+        allow("all group:g");
+        allow("describe topic:other");
+        QueueSession queues = aliceWithoutRoles().queues();
+        FailureFilter byPattern = new FailureFilter(Optional.empty(), Optional.empty(), Optional.of("card <*>"), "");
+
+        for (FailureFilter filter : List.of(byPattern, FailureFilter.containing("card"))) {
+            assertRefused(
+                    Reason.PERMISSION_DENIED,
+                    () -> queues.redrive("other", "g", dryRun(filter)).join());
         }
     }
 

@@ -6,9 +6,11 @@ import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.FailureTally;
 import io.mq.core.queue.QueueStatistics;
+import io.mq.web.request.Field;
 import io.mq.web.request.Within;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -23,13 +25,18 @@ public final class DeadLetterJson {
     }
 
     /**
-     * Creates a filter on a failure's cause and reason. A null argument matches all messages. An empty cause is an
-     * error, so that a script with an unset variable cannot select all messages by accident.
+     * Creates a filter, in which a null argument matches all messages. An empty cause or search is an error, so that
+     * a script with an unset variable cannot select all messages by accident.
      */
-    public static FailureFilter filter(String cause, String reason) {
+    public static FailureFilter filter(String cause, String reason, String pattern, String search) {
+        if ("".equals(search)) {
+            throw Field.invalid("search", "is empty; give the text to find, or omit it to select all messages");
+        }
         return new FailureFilter(
                 Optional.ofNullable(cause).map(text -> EnumNames.read("cause", text, Cause.values())),
-                Optional.ofNullable(reason));
+                Optional.ofNullable(reason),
+                Optional.ofNullable(pattern),
+                Objects.requireNonNullElse(search, ""));
     }
 
     @Schema(requiredProperties = {"topic", "group", "dead", "parked", "redrive"})
@@ -68,28 +75,58 @@ public final class DeadLetterJson {
         static FailureReason of(FailureTally.Row row) {
             return new FailureReason(
                     row.why().cause().map(EnumNames::of).orElse(null),
-                    row.why().reason(),
+                    row.why().text(),
                     row.count(),
                     Instant.ofEpochMilli(row.firstMillis()).toString(),
                     Instant.ofEpochMilli(row.lastMillis()).toString());
         }
     }
 
-    @Schema(requiredProperties = {"reasons", "total", "other"})
+    @Schema(requiredProperties = {"pattern", "example", "count", "firstAt", "lastAt"})
+    public record FailurePattern(
+            @Schema(
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    description = "Absent if the consumer parked the messages")
+            String cause,
+
+            @Schema(description = "The reason, with its ids and numbers masked")
+            String pattern,
+
+            @Schema(description = "The reason of one of the messages")
+            String example,
+
+            long count,
+            @Schema(format = "date-time") String firstAt,
+            @Schema(format = "date-time") String lastAt) {
+        static FailurePattern of(FailureTally.Row row) {
+            return new FailurePattern(
+                    row.why().cause().map(EnumNames::of).orElse(null),
+                    row.why().text(),
+                    row.example(),
+                    row.count(),
+                    Instant.ofEpochMilli(row.firstMillis()).toString(),
+                    Instant.ofEpochMilli(row.lastMillis()).toString());
+        }
+    }
+
+    @Schema(requiredProperties = {"patterns", "reasons", "total", "other"})
     public record FailureReasonList(
+            List<FailurePattern> patterns,
             List<FailureReason> reasons,
             long total,
 
             @Schema(description = "The number of messages that reasons does not cover")
             long other) {
-        public static FailureReasonList of(FailureTally tally) {
-            List<FailureReason> rows =
-                    tally.rows().stream().map(FailureReason::of).toList();
+        public static FailureReasonList of(FailureTally tally, Optional<String> near) {
+            List<FailureTally.Row> patterns = near.map(tally::nearest).orElseGet(tally::patterns);
+            List<FailureReason> reasons =
+                    tally.reasons().stream().map(FailureReason::of).toList();
             return new FailureReasonList(
-                    rows,
+                    patterns.stream().map(FailurePattern::of).toList(),
+                    reasons,
                     tally.total(),
                     tally.total()
-                            - rows.stream().mapToLong(FailureReason::count).sum());
+                            - reasons.stream().mapToLong(FailureReason::count).sum());
         }
     }
 
@@ -111,6 +148,12 @@ public final class DeadLetterJson {
             @Schema(description = "Only messages with exactly this reason; empty for those without one")
             String reason,
 
+            @Schema(description = "Only messages whose reason has exactly this pattern, as listed by reasons")
+            String pattern,
+
+            @Schema(description = "Only messages with this text in the payload, key, a header or the reason")
+            String search,
+
             @Schema(minimum = "0", description = "If set, nothing is discarded unless exactly this many messages match")
             @Within(min = 0)
             Integer expected,
@@ -121,7 +164,7 @@ public final class DeadLetterJson {
         public DiscardRequest toRequest() {
             return new DiscardRequest(
                     DeadLetterJson.state(state),
-                    filter(cause, reason),
+                    filter(cause, reason, pattern, search),
                     Optional.ofNullable(messages).map(QueueJson.Place::read),
                     Optional.ofNullable(expected),
                     Boolean.TRUE.equals(dryRun));

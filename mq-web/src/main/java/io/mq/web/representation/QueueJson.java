@@ -4,12 +4,14 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.config.DurationText;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.Explanation;
+import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.RedriveSelection;
 import io.mq.web.representation.MessageJson.Content;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
@@ -17,6 +19,7 @@ import io.mq.web.request.Within;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations for inspecting and managing a queue group's messages. */
@@ -174,11 +177,47 @@ public final class QueueJson {
 
             @Schema(
                     enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
-                    description = "Only dead messages with this failure cause")
+                    description = "Only messages with this failure cause")
             String cause,
 
-            @Schema(description = "Only dead messages with exactly this reason; empty for those without one")
-            String reason) {
+            @Schema(description = "Only messages with exactly this reason; empty for those without one")
+            String reason,
+
+            @Schema(description = "Only messages whose reason has exactly this pattern, as listed by reasons")
+            String pattern,
+
+            @Schema(description = "Only messages with this text in the payload, key, a header or the reason")
+            String search,
+
+            @Schema(
+                    enumeration = {"dead", "parked"},
+                    description = "Only messages in this state; defaults to dead if another filter is set")
+            String state,
+
+            @Schema(description = "Only count the matching messages")
+            Boolean dryRun) {
+
+        /** Returns empty if the request neither filters nor counts messages. */
+        public Optional<RedriveSelection> toSelection() {
+            RedriveRequest request = toRequest();
+            FailureFilter filter = DeadLetterJson.filter(cause, reason, pattern, search);
+            boolean filters = state != null || !filter.equals(FailureFilter.ANY);
+            boolean isDryRun = Boolean.TRUE.equals(dryRun);
+            boolean starts = request.action() == RedriveRequest.Action.START;
+            if (filters && (!starts || messages != null)) {
+                throw Field.invalid(
+                        "reason",
+                        "and the other filters select the messages for a new redrive; omit messages and action");
+            }
+            if (isDryRun && !starts) {
+                throw Field.invalid("dryRun", "applies only to a new redrive; omit action");
+            }
+            List<DeliveryState> states =
+                    filters ? List.of(DeadLetterJson.state(state)) : List.of(DeliveryState.DEAD, DeliveryState.PARKED);
+            return filters || isDryRun
+                    ? Optional.of(new RedriveSelection(request, states, filter, isDryRun))
+                    : Optional.empty();
+        }
 
         public RedriveRequest toRequest() {
             // The broker takes an empty list to mean "all messages". Reject it here, so that a client whose search
@@ -201,10 +240,18 @@ public final class QueueJson {
             String state,
 
             long redriven,
-            long remaining) {
+            long remaining,
+
+            @Schema(description = "The number of messages that the request selected; only with a filter or dryRun")
+            Integer matched) {
 
         public static RedriveJob of(RedriveProgress progress) {
-            return new RedriveJob(EnumNames.of(progress.state()), progress.redriven(), progress.remaining());
+            return new RedriveJob(EnumNames.of(progress.state()), progress.redriven(), progress.remaining(), null);
+        }
+
+        public static RedriveJob of(RedriveSelection.Result result) {
+            RedriveProgress job = result.job();
+            return new RedriveJob(EnumNames.of(job.state()), job.redriven(), job.remaining(), result.matched());
         }
     }
 

@@ -8,6 +8,7 @@ import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.Listing;
 import io.mq.core.queue.MessagePlace;
 import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.RedriveSelection;
 import io.mq.core.queue.Settlement;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.QueueSession;
@@ -38,6 +39,7 @@ import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.BeanParam;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
@@ -155,19 +157,13 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state,
-            @QueryParam("search") @DefaultValue("") String search,
-            @QueryParam("cause") String cause,
-            @QueryParam("reason") String reason,
+            @BeanParam FailureParameters parameters,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding,
             @QueryParam("pageSize") @DefaultValue("100") @Within(min = 0, max = 1000) Integer pageSize,
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
         QueueSession queues = session.queues();
-        Listing.Request request = new Listing.Request(
-                EnumNames.read("state", state, LISTED),
-                search,
-                DeadLetterJson.filter(cause, reason),
-                pageSize,
-                pageToken);
+        Listing.Request request =
+                new Listing.Request(EnumNames.read("state", state, LISTED), parameters.toFilter(), pageSize, pageToken);
         return loadPage(() -> queues.list(topic, group, request))
                 .thenCompose(page -> responder.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
     }
@@ -189,18 +185,16 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("state") @DefaultValue("dead") String state,
-            @QueryParam("search") @DefaultValue("") String search,
-            @QueryParam("cause") String cause,
-            @QueryParam("reason") String reason,
+            @BeanParam FailureParameters parameters,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
         QueueSession queues = session.queues();
         DeliveryState wanted = EnumNames.read("state", state, LISTED);
-        FailureFilter failure = DeadLetterJson.filter(cause, reason);
+        FailureFilter failure = parameters.toFilter();
         return Export.send(
                 responder,
-                token -> loadPage(() -> queues.list(
-                                topic, group, new Listing.Request(wanted, search, failure, Export.PAGE_SIZE, token))
-                        .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
+                token -> loadPage(
+                        () -> queues.list(topic, group, new Listing.Request(wanted, failure, Export.PAGE_SIZE, token))
+                                .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
                 encoding);
     }
 
@@ -256,8 +250,12 @@ public class QueueResource {
     public CompletionStage<FailureReasonList> reasons(
             @PathParam("topic") String topic,
             @PathParam("group") String group,
-            @QueryParam("state") @DefaultValue("dead") String state) {
-        return responder.of(session.queues().tally(topic, group, DeadLetterJson.state(state)), FailureReasonList::of);
+            @QueryParam("state") @DefaultValue("dead") String state,
+            @BeanParam FailureParameters parameters,
+            @QueryParam("near") String near) {
+        return responder.of(
+                session.queues().tally(topic, group, DeadLetterJson.state(state), parameters.toFilter()),
+                tally -> FailureReasonList.of(tally, Optional.ofNullable(near)));
     }
 
     @POST
@@ -273,15 +271,10 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<RedriveJob> redrive(
             @PathParam("topic") String topic, @PathParam("group") String group, Redrive input) {
-        RedriveRequest request = input.toRequest();
-        FailureFilter failure = DeadLetterJson.filter(input.cause(), input.reason());
-        if (failure.equals(FailureFilter.ANY)) {
-            return responder.of(session.queues().redrive(topic, group, request), RedriveJob::of);
-        }
-        if (request.action() != RedriveRequest.Action.START || input.messages() != null) {
-            throw Field.invalid("reason", "and cause select the messages for a new redrive; omit messages and action");
-        }
-        return responder.of(session.queues().redrive(topic, group, failure, request.perSecond()), RedriveJob::of);
+        Optional<RedriveSelection> selection = input.toSelection();
+        return selection.isPresent()
+                ? responder.of(session.queues().redrive(topic, group, selection.get()), RedriveJob::of)
+                : responder.of(session.queues().redrive(topic, group, input.toRequest()), RedriveJob::of);
     }
 
     @GET

@@ -181,13 +181,13 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         evict(TOPIC, "t.dlq");
         assertThat(operations()
                         .triage(TOPIC, GROUP)
-                        .tally(DeliveryState.DEAD)
+                        .tally(DeliveryState.DEAD, FailureFilter.ANY)
                         .join()
                         .total())
                 .isEqualTo(MESSAGES);
 
         fixture.restart();
-        FailureFilter bad = new FailureFilter(Optional.empty(), Optional.of("bad"));
+        FailureFilter bad = new FailureFilter(Optional.empty(), Optional.of("bad"), Optional.empty(), "");
         Optional<List<MessagePlace>> named = Optional.of(List.of(new MessagePlace(0, 2), new MessagePlace(1, 2)));
         DiscardRequest dryRun = new DiscardRequest(DeliveryState.DEAD, bad, named, Optional.empty(), true);
         assertThat(operations().triage(TOPIC, GROUP).discard(dryRun).join()).isEqualTo(2);
