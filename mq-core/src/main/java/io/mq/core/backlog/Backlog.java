@@ -143,7 +143,7 @@ public final class Backlog {
                 : MessageAttributes.expiring(arrival.appendedAt() + arrival.ttlMillis());
     }
 
-    private void advanceTo(long offset, DeliveryState why) {
+    void advanceTo(long offset, DeliveryState why) {
         history.add(next, offset, why);
         next = Math.max(next, offset);
     }
@@ -237,6 +237,10 @@ public final class Backlog {
         next = offset;
     }
 
+    public BacklogPurge purge() {
+        return new BacklogPurge(this, slots, transitions);
+    }
+
     // --- transactions ---
 
     public synchronized boolean accepts(Ack ack) {
@@ -311,7 +315,7 @@ public final class Backlog {
      * Returns whether the message leaves the backlog when {@code log} is truncated to {@code start}. A dead-lettered
      * message leaves when its dead letter is deleted, even if an edited copy still exists.
      */
-    private boolean isDroppedByTruncation(Slot slot, PartitionId log, long start) {
+    boolean isDroppedByTruncation(Slot slot, PartitionId log, long start) {
         return slot.status == Status.DEAD_LETTERED
                 ? slot.attributes().deadLetter().orElseThrow().isBefore(log, start)
                 : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);

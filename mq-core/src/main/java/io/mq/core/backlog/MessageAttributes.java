@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param reason the last failure reason that a consumer gave
  * @param copy where to read the content if not from the source topic, for example after an edit or a redrive
  * @param original the location of the content before the first edit; empty if the message was not edited, or if that
- *     content was deleted with the dead-letter topic
+ *     content was trimmed, or deleted with the dead-letter topic
  * @param isSelected whether the message is waiting to be redriven
  */
 public record MessageAttributes(
@@ -63,6 +63,11 @@ public record MessageAttributes(
     MessageAttributes originalAt(Place place) {
         return new MessageAttributes(
                 expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected);
+    }
+
+    MessageAttributes withoutOriginal() {
+        return new MessageAttributes(
+                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.empty(), isSelected);
     }
 
     MessageAttributes withoutDeadLetters(PartitionId log) {

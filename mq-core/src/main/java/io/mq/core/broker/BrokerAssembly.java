@@ -435,6 +435,13 @@ final class BrokerAssembly {
                 platform);
         connections.startOn(threads.maintenance());
         BrokerMaintenance.repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
+            for (Shard shard : shards.all()) {
+                if (shard.state().logs().takeTrimmed()) {
+                    // Only a checkpoint deletes the trimmed segments.
+                    reserve.topicTrimmed();
+                    shard.data().checkpointer().requestCheckpoint();
+                }
+            }
             if (reserve.adjust(shards.state().topicCount())) {
                 shards.all().forEach(shard -> shard.data().checkpointer().requestCheckpoint());
             }

@@ -102,7 +102,9 @@ public enum CommandType {
     PUT_TOPIC_WITH_DELETE_SETTLED(
             111, FeatureLevels.RELEASE_0_4, PutTopicCommand.class, PutTopicCommand::readWithDeleteSettled),
     DELETE_FENCED_GROUP(
-            112, FeatureLevels.RELEASE_0_4, DeleteFencedGroupCommand.class, packed(DeleteFencedGroupCommand::unpack));
+            112, FeatureLevels.RELEASE_0_4, DeleteFencedGroupCommand.class, packed(DeleteFencedGroupCommand::unpack)),
+    TRIM(113, FeatureLevels.RELEASE_0_4, TrimCommand.class, packed(TrimCommand::unpack)),
+    PURGE_QUEUE(114, FeatureLevels.RELEASE_0_4, PurgeQueueCommand.class, packed(PurgeQueueCommand::unpack));
 
     private static final CommandType[] BY_NUMBER = byNumber();
 

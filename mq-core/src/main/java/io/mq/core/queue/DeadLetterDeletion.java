@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prepares the deletion of a dead-letter topic. The dead letter may be the only remaining record of a redriven message,
- * so such records are first copied to a side log of the source partition.
+ * Prepares the deletion or trim of a dead-letter topic. The dead letter may be the only remaining record of a redriven
+ * message, so such records are first copied to a side log of the source partition.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -25,11 +25,15 @@ final class DeadLetterDeletion {
     private final Topic origin;
     private final Topic deadLetters;
 
-    private DeadLetterDeletion(QueueContext context, Topic origin, Topic deadLetters) {
+    /** The first offset of the dead letters that stay. */
+    private final long newStart;
+
+    private DeadLetterDeletion(QueueContext context, Topic origin, Topic deadLetters, long newStart) {
         this.context = context;
         this.copier = new Copier(context);
         this.origin = origin;
         this.deadLetters = deadLetters;
+        this.newStart = newStart;
     }
 
     /**
@@ -41,7 +45,18 @@ final class DeadLetterDeletion {
                 .flatMap(context.state()::topic)
                 .map(origin -> context.host()
                         .caughtUp()
-                        .thenCompose(done -> new DeadLetterDeletion(context, origin, topic).prepare()))
+                        .thenCompose(done -> new DeadLetterDeletion(context, origin, topic, Long.MAX_VALUE).prepare()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Prepares a partition for a trim. Completes immediately if the topic is not a dead-letter topic. */
+    static CompletableFuture<Void> prepareTrim(QueueContext context, Topic topic, PartitionId log, long before) {
+        List<Backlog> ofOrigin = context.state().backlogsUsing(topic, log).stream()
+                .filter(backlog -> !backlog.id().partition().equals(log))
+                .toList();
+        return Names.originOfDeadLetters(topic.name())
+                .flatMap(context.state()::topic)
+                .map(origin -> new DeadLetterDeletion(context, origin, topic, before).copy(ofOrigin))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -51,19 +66,19 @@ final class DeadLetterDeletion {
                 .filter(backlog ->
                         deadLetters.counterpart(origin, partitionOf(backlog)).isPresent())
                 .toList();
-        backlogs.forEach(this::requireNoRedrive);
+        backlogs.forEach(backlog -> requireNoRedrive(deadLetters, backlog));
         // Copy twice. The first pass saves the redriven messages before anything is deleted, so a failure there loses
         // nothing. Truncating the dead-letter logs then drops the dead messages, which prevents further redrives. The
         // second pass saves any messages that were redriven before the truncation but missed by the first pass.
         return copy(backlogs).thenCompose(copied -> truncate(backlogs)).thenCompose(truncated -> copy(backlogs));
     }
 
-    private void requireNoRedrive(Backlog backlog) {
+    static void requireNoRedrive(Topic deadLetters, Backlog backlog) {
         if (backlog.redriveProgress().remaining() > 0 && backlog.count(Status.DEAD_LETTERED) > 0) {
             // The error omits the group's name, because the caller may not have permission to see the group.
             throw BrokerException.of(
                     Reason.REDRIVE_UNFINISHED,
-                    "a running or stopped redrive of a queue group still needs dead letters of topic '%s'; let it finish or cancel it, then delete the topic"
+                    "a running or stopped redrive of a queue group still needs dead letters of topic '%s'; let it finish or cancel it, then try again"
                             .formatted(deadLetters.name()),
                     Map.of("topic", deadLetters.name()));
         }
@@ -84,12 +99,12 @@ final class DeadLetterDeletion {
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);
-        List<Item> before = backlog.recordsToCopy(log, Long.MAX_VALUE, 1);
+        List<Item> before = backlog.recordsToCopy(log, newStart, 1);
         if (before.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return copier.keep(origin, backlog, log, Long.MAX_VALUE)
-                .thenCompose(isCopied -> isCopied || !before.equals(backlog.recordsToCopy(log, Long.MAX_VALUE, 1))
+        return copier.keep(origin, backlog, log, newStart)
+                .thenCompose(isCopied -> isCopied || !before.equals(backlog.recordsToCopy(log, newStart, 1))
                         ? copy(backlog)
                         : failIfDamaged(before.get(0)));
     }
@@ -104,7 +119,7 @@ final class DeadLetterDeletion {
         }
         return CompletableFuture.failedFuture(BrokerException.of(
                 Reason.CORRUPT_DATA,
-                "a redriven message still needs the damaged dead letter at offset %d of topic '%s'; restore its segment or skip the message, then delete the topic"
+                "a redriven message still needs the damaged dead letter at offset %d of topic '%s'; restore its segment or skip the message, then try again"
                         .formatted(uncopied.content().offset(), deadLetters.name()),
                 Map.of("topic", deadLetters.name())));
     }
@@ -114,8 +129,8 @@ final class DeadLetterDeletion {
                 .filter(backlog -> backlog.count(Status.DEAD_LETTERED) > 0)
                 .map(this::logOf)
                 .distinct()
-                .map(log -> context.host()
-                        .submit(deadLetters, log.partition(), new AdvanceLogStartCommand(log, Long.MAX_VALUE)))
+                .map(log ->
+                        context.host().submit(deadLetters, log.partition(), new AdvanceLogStartCommand(log, newStart)))
                 .toList());
     }
 

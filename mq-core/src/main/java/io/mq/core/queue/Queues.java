@@ -72,6 +72,10 @@ public final class Queues {
         return operations;
     }
 
+    public Purges purges() {
+        return new Purges(context);
+    }
+
     StateView state() {
         return context.state();
     }

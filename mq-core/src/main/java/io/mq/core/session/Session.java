@@ -158,6 +158,10 @@ public final class Session {
         return new QueueSession(this, broker);
     }
 
+    public PurgeSession purges() {
+        return new PurgeSession(this, broker.queues().purges());
+    }
+
     public TransactionSession transactions() {
         return new TransactionSession(this, broker.transactions());
     }

@@ -6,10 +6,12 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.CopyMessagesCommand;
 import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.PurgeQueueCommand;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.SettleCommand;
 import io.mq.core.command.TransactionParts.Ack;
 import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.TrimCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
@@ -123,6 +125,8 @@ public final class Backlogs implements StatePart, LogUser {
                 .on(
                         RedriveCommand.class,
                         command -> change(command.queue(), command.now(), backlog -> backlog.redrive(command)))
+                .on(PurgeQueueCommand.class, this::purge)
+                .on(TrimCommand.class, this::trim)
                 .on(CopyMessagesCommand.class, this::copy);
     }
 
@@ -210,6 +214,23 @@ public final class Backlogs implements StatePart, LogUser {
                 command, logs.append(catalog.require(command.target().topicId()), command.target(), command.batch()));
         changed(backlog);
         return true;
+    }
+
+    private long purge(PurgeQueueCommand command) {
+        long before = Math.min(
+                command.before(),
+                logs.require(command.queue().partition()).state().end());
+        return change(command.queue(), command.now(), backlog -> backlog.purge().skip(before));
+    }
+
+    private long trim(TrimCommand command) throws IOException {
+        long before = Math.min(
+                command.before(), logs.require(command.partition()).state().end());
+        for (Backlog backlog : byPartition.getOrDefault(command.partition(), Set.of())) {
+            backlog.purge().trim(before);
+            settled(backlog, command.now());
+        }
+        return logs.trim(command.partition(), before);
     }
 
     void onSeek(QueueId queue, long offset) {

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -77,6 +78,8 @@ public final class Logs implements StatePart {
 
     /** Whether the last {@link #reveal()} found the disk full. */
     private volatile boolean isStalled;
+
+    private final AtomicBoolean wasTrimmed = new AtomicBoolean();
 
     /**
      * Whether recovery is in progress. During recovery, log files may contain batches that the replay has not reached
@@ -223,6 +226,17 @@ public final class Logs implements StatePart {
         changed.put(command.partition(), log);
         listener.get().startAdvanced(log);
         return new Advanced(log.start());
+    }
+
+    long trim(PartitionId partition, long before) throws IOException {
+        long start = advanceStart(new AdvanceLogStartCommand(partition, before)).logStart();
+        wasTrimmed.set(true);
+        return start;
+    }
+
+    /** Returns whether an operator has trimmed a log since the last call. Any thread may call this. */
+    public boolean takeTrimmed() {
+        return wasTrimmed.getAndSet(false);
     }
 
     private boolean addTiered(AddTieredSegmentCommand command) {

@@ -244,6 +244,11 @@ public final class StateView {
                 .toList();
     }
 
+    /** Returns the stored backlogs of a partition, and those whose dead letters it holds. */
+    public List<Backlog> backlogsUsing(Topic topic, PartitionId partition) {
+        return shards.get(topic.shardOf(partition.partition())).backlogs().using(partition);
+    }
+
     /** Returns the prepared transaction that holds a message of a queue. */
     public Optional<TransactionRow> transactionHolding(QueueId queue, long offset) {
         return shards.stream()

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
  * checkpoint, and writing a checkpoint itself needs free space.
  *
  * <p>One half is released when the disk is nearly full. The other program may take that space too, so the second half
- * is kept until a topic is deleted. The content is never read, and therefore never fsynced.
+ * is kept until a topic is deleted or trimmed. The content is never read, and therefore never fsynced.
  *
  * <p>Not thread-safe.
  */
@@ -34,6 +34,7 @@ public final class ReserveFile {
     private final long targetBytes;
 
     private int previousTopics;
+    private boolean wasTrimmed;
 
     public ReserveFile(DataDirectory directory, long freeBytesMin) {
         this.disk = directory.disk();
@@ -60,8 +61,9 @@ public final class ReserveFile {
         if (targetBytes == 0) {
             return false;
         }
-        long keptBytes = topics < previousTopics ? 0 : targetBytes / 2;
+        long keptBytes = topics < previousTopics || wasTrimmed ? 0 : targetBytes / 2;
         previousTopics = topics;
+        wasTrimmed = false;
         long usableBytes = disk.usableBytes(file.getParent());
         long size = disk.exists(file) ? disk.size(file) : 0;
         if (usableBytes < targetBytes / 2 && size > keptBytes) {
@@ -79,6 +81,11 @@ public final class ReserveFile {
             grow(size);
         }
         return false;
+    }
+
+    /** Lets the next {@link #adjust} release the second half. */
+    public void topicTrimmed() {
+        wasTrimmed = true;
     }
 
     private void grow(long size) throws IOException {

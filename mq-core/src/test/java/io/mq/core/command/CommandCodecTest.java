@@ -114,6 +114,8 @@ class CommandCodecTest {
                         PARTITION, Records.stamped(5, TIME.toEpochMilli(), Records.record("key", "payload")))),
                 new ExpireProducersCommand(List.of(), TIME),
                 new ExpireProducersCommand(List.of(1L, Long.MIN_VALUE, Long.MAX_VALUE), Instant.EPOCH),
+                new TrimCommand(PARTITION, 1L << 60, TIME.toEpochMilli()),
+                new PurgeQueueCommand(new QueueId("g", PARTITION), 7, TIME.toEpochMilli()),
                 new SeekCommand("g", TIME, List.of()),
                 new SeekCommand(
                         "gruppe 😀",

@@ -28,11 +28,13 @@ import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.ExpireProducersCommand;
 import io.mq.core.command.OpenProducerCommand;
+import io.mq.core.command.PurgeQueueCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutAccessEntryCommand.Expected;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.SeekCommand;
 import io.mq.core.command.SeekCommand.Target;
+import io.mq.core.command.TrimCommand;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Lifetime;
@@ -157,6 +159,14 @@ final class CommandMix {
             return new DeleteGroupCommand(anyGroup());
         } else if (dice < 12) {
             return new AdvanceLogStartCommand(anyPartition(), random.nextInt(60) - 5);
+        } else if (dice < 14) {
+            return new TrimCommand(
+                    anyPartition(), random.nextInt(60) - 5, anyTime().toEpochMilli());
+        } else if (dice < 16) {
+            return new PurgeQueueCommand(
+                    new QueueId("g0", anyPartition()),
+                    random.nextInt(60) - 5,
+                    anyTime().toEpochMilli());
         } else if (dice < 33) {
             return new CommitOffsetCommand(
                     anyGroup(),

@@ -12,10 +12,12 @@ import io.mq.core.command.DeleteFencedGroupCommand;
 import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.PlacedAppendCommand;
+import io.mq.core.command.PurgeQueueCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutGroupRecordCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.SeekCommand;
+import io.mq.core.command.TrimCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.message.Names;
@@ -174,6 +176,8 @@ final class ShardRepair {
         shard.forEachStranded(command -> {
             if (command instanceof AdvanceLogStartCommand advance && logs.containsKey(advance.partition())) {
                 logs.get(advance.partition()).expireBefore(advance.logStart());
+            } else if (command instanceof TrimCommand trim && logs.containsKey(trim.partition())) {
+                logs.get(trim.partition()).expireBefore(trim.before());
             } else if (command instanceof PlacedAppendCommand placed && logs.containsKey(placed.partition())) {
                 logs.get(placed.partition())
                         .reached(RecordBatch.wrap(placed.header()).nextOffset());
@@ -319,9 +323,7 @@ final class ShardRepair {
         if (INDEPENDENT.contains(command.getClass())) {
             ShardDraft.apply(state, command);
         } else if (command instanceof CommitOffsetCommand commit && results.containsKey(commit.partition())) {
-            // Batches copied from the journal may now have lower offsets. Cap the commit so that it does not skip them.
-            LogRepair.Result log = results.get(commit.partition());
-            long offset = Math.min(commit.offset(), log.state().end() - log.fromJournal());
+            long offset = beforeCopiedBatches(commit.partition(), commit.offset());
             ShardDraft.apply(
                     state,
                     new CommitOffsetCommand(
@@ -331,6 +333,13 @@ final class ShardRepair {
                             commit.metadata(),
                             commit.committedAt(),
                             OptionalLong.empty()));
+        } else if (command instanceof TrimCommand trim && results.containsKey(trim.partition())) {
+            long before = beforeCopiedBatches(trim.partition(), trim.before());
+            ShardDraft.apply(state, new TrimCommand(trim.partition(), before, trim.now()));
+        } else if (command instanceof PurgeQueueCommand purge
+                && results.containsKey(purge.queue().partition())) {
+            long before = beforeCopiedBatches(purge.queue().partition(), purge.before());
+            ShardDraft.apply(state, new PurgeQueueCommand(purge.queue(), before, purge.now()));
         } else if (command instanceof ConfigureGroupCommand configure) {
             ShardDraft.apply(
                     state,
@@ -344,6 +353,12 @@ final class ShardRepair {
         } else {
             transactions.applyStranded(state, command);
         }
+    }
+
+    /** Batches copied from the journal may now have lower offsets. Caps an offset so that it does not skip them. */
+    private long beforeCopiedBatches(PartitionId partition, long offset) {
+        LogRepair.Result log = results.get(partition);
+        return Math.min(offset, log.state().end() - log.fromJournal());
     }
 
     private void forgetLostMessages(ShardState state, PartitionId log, LogRepair.Result result) {

@@ -1,0 +1,54 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.Purged;
+import io.mq.core.queue.Purges;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The part of a {@link Session} that authorizes and audits {@link Purges}. A dry run needs the same permissions. */
+public final class PurgeSession {
+
+    private final Authorizer authorizer;
+    private final AuditTrail trail;
+    private final Purges purges;
+
+    PurgeSession(Session session, Purges purges) {
+        this.authorizer = session.authorizer();
+        this.trail = session.trail();
+        this.purges = purges;
+    }
+
+    /** @param before {@link StartPosition#LATEST} to delete all messages */
+    public CompletableFuture<Purged> topic(
+            String topic, OptionalInt partition, StartPosition before, PurgeOptions options) {
+        authorizer.require(Operation.DELETE, Kind.TOPIC, topic);
+        String action = before.equals(StartPosition.LATEST) ? "purge" : "trim";
+        return audited(action, Resource.topic(topic), options, () -> purges.trim(topic, partition, before, options))
+                .thenApply(purged -> purged.restrictedTo(group -> authorizer.sees(Kind.GROUP, group)));
+    }
+
+    /** @param topic empty for all of the group's topics, except those hidden from the caller */
+    public CompletableFuture<Purged> group(String group, Optional<String> topic, PurgeOptions options) {
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        topic.ifPresent(name -> authorizer.requireVisible(Kind.TOPIC, name));
+        return audited(
+                "purge",
+                Resource.group(group),
+                options,
+                () -> purges.purgeGroup(group, topic, name -> authorizer.sees(Kind.TOPIC, name), options));
+    }
+
+    private CompletableFuture<Purged> audited(
+            String action, Resource resource, PurgeOptions options, Supplier<CompletableFuture<Purged>> purge) {
+        return options.isDryRun()
+                ? purge.get()
+                : trail.change(authorizer.caller().name(), action, resource.toString(), purge);
+    }
+}
