@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.group.StallDetector;
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
@@ -378,7 +380,9 @@ final class BrokerAssembly {
                 memory.account(Share.BACKGROUND),
                 platform.random());
         topics.beforeDeletion(queues.maintenance()::prepareDeletion);
-        Groups groups = new Groups(
+        LagScanner scanner = new LagScanner(shards.state(), delivery, threads.search());
+BrokerMaintenance.repeat(threads.sampler(), "scan for filtered messages", LagScanner.INTERVAL, () -> { var unused = scanner.advance(); });
+Groups groups = new Groups(
                 shards,
                 subscriptions,
                 delivery,
@@ -386,8 +390,7 @@ final class BrokerAssembly {
                 platform.clock(),
                 sequencer,
                 limiter,
-                configurer,
-                queues);
+                configurer, queues, scanner, new StallDetector(shards, queues.dispatchers(), scanner, config.stallWarning(), platform.clock(), platform.nanoClock()));
 
         BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
         TransactionOperations transactions = new TransactionOperations(

@@ -25,7 +25,7 @@ import java.time.Duration;
 public record BrokerConfig(
         Path dataDirectory,
         ShardDataConfig data,
-        DeliveryConfig delivery,
+        DeliveryConfig delivery, Duration stallWarning,
         Limits limits,
         Connections.Config connections,
         BrokerMaintenance.Schedule maintenance,
@@ -113,7 +113,7 @@ public record BrokerConfig(
                         configuration.get(LimitSettings.SUBSCRIPTIONS_MAX),
                         configuration.get(LimitSettings.GROUPS_MAX),
                         configuration.get(LimitSettings.GROUP_MEMBERS_MAX)),
-                Limits.from(configuration),
+                configuration.get(DeliverySettings.STALL_WARNING),Limits.from(configuration),
                 Connections.Config.from(configuration),
                 BrokerMaintenance.Schedule.from(configuration),
                 SnapshotConfig.from(configuration),

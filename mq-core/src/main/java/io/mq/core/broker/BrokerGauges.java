@@ -47,7 +47,10 @@ final class BrokerGauges implements Gauges {
      */
     private static final long TIMEOUT_SECONDS = 2;
 
-    private final Shards shards;
+    /** How long a sample waits for the lag of filtered groups, if searches keep the scan from starting. */
+private static final long SCAN_WAIT_MILLIS = 250;
+
+private final Shards shards;
     private final Topics topics;
     private final Groups groups;
     private final TransactionMonitor transactions;
@@ -113,7 +116,8 @@ final class BrokerGauges implements Gauges {
 
     @Override
     public List<GroupReading> groups(Set<String> names) {
-        Map<Place, Long> times = new HashMap<>();
+        groups.refreshStatistics(names).completeOnTimeout(null, SCAN_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+Map<Place, Long> times = new HashMap<>();
         List<GroupReading> readings = names.stream()
                 .flatMap(name -> find(name).stream())
                 .map(group -> read(group, times))
@@ -177,7 +181,7 @@ final class BrokerGauges implements Gauges {
                 group.members().stream()
                         .map(member -> new NodeReport.Member(member.consumerId(), member.topic()))
                         .toList(),
-                group.problems());
+                group.problems(), group.stalls());
     }
 
     /**
@@ -192,7 +196,7 @@ final class BrokerGauges implements Gauges {
                                 shards.coordinatorShard(name).leadership().isLeading())
                         .flatMap(name -> find(name).stream())
                         .filter(group ->
-                                !group.members().isEmpty() || !group.problems().isEmpty())
+                                !group.members().isEmpty() || !group.problems().isEmpty() || !group.stalls().isEmpty())
                         .collect(Collectors.toMap(GroupDescription::group, BrokerGauges::presenceOf)));
     }
 

@@ -27,7 +27,19 @@ public final class Attention {
      */
     private static final Duration LAG_WARNING_THRESHOLD = Duration.ofMinutes(5);
 
-    private final Sample sample;
+    /** A lag of this many messages is a warning after a minute, unless it is falling. */
+private static final long LARGE_LAG = 1000;
+
+    /**
+     * A concern's weight is the number of affected messages. This factor applies if they are dead or their number is
+     * growing, because waiting does not help.
+     */
+private static final long WORSENING_FACTOR = 10;
+
+/** The factor for the messages of a group that has stopped although its consumers are running. */
+private static final long STOPPED_FACTOR = 100;
+
+private final Sample sample;
     private final List<Concern> concerns = new ArrayList<>();
 
     public Attention(Sample sample) {
@@ -43,11 +55,11 @@ public final class Attention {
                         Severity.WARNING, Kind.TRANSACTION_IN_DOUBT, 0, () -> text + ".", Subject.CLUSTER)));
         sample.groups().forEach(this::checkGroup);
         concerns.sort(Comparator.comparing(Concern::severity)
-                .thenComparing(Concern::kind)
+                .thenComparing(concern -> concern.kind().rank())
                 .thenComparingLong(concern -> -concern.weight()));
     }
 
-    /** Returns the concerns, most severe first. */
+    /** Returns the concerns, by severity and then by impact. */
     public List<Concern> concerns() {
         return concerns;
     }
@@ -114,20 +126,24 @@ public final class Attention {
     private void checkGroup(GroupSample group) {
         Subject subject = Subject.ofGroup(group.name(), Optional.empty());
         List<String> problems = group.presence().problems();
-        if (!problems.isEmpty()) {
+        Lag lag = group.lag();
+long stoppedWeight = STOPPED_FACTOR * Math.max(1, lag.messages());
+Optional<Stall> stall = group.presence().stalls().stream().max(Comparator.comparingLong(Stall::messages));
+stall.ifPresent(worst -> concerns.add(new Concern(Severity.WARNING, Kind.GROUP_PROBLEM, stoppedWeight, () -> stallText(group.name(), worst), subject)));
+if (!problems.isEmpty()) {
             concerns.add(new Concern(
                     Severity.WARNING,
                     Kind.GROUP_PROBLEM,
-                    problems.size(),
+                    stoppedWeight,
                     () -> sentence("Group", group.name(), problems.get(0)),
                     subject));
         }
-        long age = group.lag().ageMillis();
-        if (age >= LAG_INFO_THRESHOLD.toMillis()) {
+        if (stall.isEmpty() && lag.ageMillis() >= LAG_INFO_THRESHOLD.toMillis()) {
+Lag.Trend trend = group.trend();
+boolean isPressing = lag.ageMillis() >= LAG_WARNING_THRESHOLD.toMillis() || (lag.messages() >= LARGE_LAG && trend != Lag.Trend.FALLING);
             concerns.add(new Concern(
-                    age >= LAG_WARNING_THRESHOLD.toMillis() ? Severity.WARNING : Severity.INFO,
-                    Kind.LAG,
-                    age,
+                    isPressing ? Severity.WARNING : Severity.INFO,
+                    Kind.LAG, lag.messages() * (trend == Lag.Trend.RISING ? WORSENING_FACTOR : 1),
                     () -> lagText(group),
                     subject));
         }
@@ -141,14 +157,17 @@ public final class Attention {
         if (count > 0) {
             concerns.add(new Concern(
                     Severity.WARNING,
-                    Kind.DEAD_LETTERS,
-                    count,
+                    Kind.DEAD_LETTERS, count * WORSENING_FACTOR,
                     () -> "Group '%s' has %s in '%s'.".formatted(group, counted(count, noun), topic),
                     Subject.ofGroup(group, Optional.of(topic))));
         }
     }
 
-    private static String lagText(GroupSample group) {
+    private static String stallText(String group, Stall stall) {
+return "Group '%s' is stalled with %s waiting: %s. %s".formatted(group, counted(stall.messages(), "message"), stall.description(), stall.advice(group));
+}
+
+private static String lagText(GroupSample group) {
         String trendText = switch (group.trend()) {
             case RISING -> ", and the lag is growing";
             case FALLING -> ", and catching up";

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 /**
  * A problem that needs an operator's attention.
  *
- * @param weight the sort key among concerns of the same kind; higher weights come first
+ * @param weight the impact of a concern about a group; higher weights come first
  * @param text supplies the description; it is built lazily, because usually only a few concerns are displayed
  */
 public record Concern(Severity severity, Kind kind, long weight, Supplier<String> text, Subject subject) {
@@ -20,7 +20,7 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
 
     /**
      * The kind of a concern. Concerns of equal severity are listed in this order, so that a likely cause (such as a
-     * missing leader) appears before its effects (such as lag).
+     * missing leader) appears before its effects (such as lag). The kinds that concern groups share one rank.
      */
     public enum Kind {
         NO_LEADER,
@@ -29,8 +29,9 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         TRANSACTION_IN_DOUBT,
         GROUP_PROBLEM,
         DEAD_LETTERS,
-        LAG
-    }
+        LAG;
+
+Kind rank() { return this == DEAD_LETTERS || this == LAG ? GROUP_PROBLEM : this; } }
 
     /** The node, group or topic that a concern is about. */
     public record Subject(Optional<String> node, Optional<String> group, Optional<String> topic) {

@@ -1,5 +1,6 @@
 package io.mq.core.overview;
 
+import java.util.Optional;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
@@ -12,12 +13,12 @@ import java.util.Map;
  * added at the end of the encoding.
  *
  * @param traffic the message counts on that node since its startup, by topic id
- * @param groups the groups that the node coordinates and that have members or problems
+ * @param groups the groups that the node coordinates and that have members, problems or stalls
  */
 public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> groups) {
 
     /** The members and current problems of a group. */
-    public record Presence(List<Member> members, List<String> problems) {}
+    public record Presence(List<Member> members, List<String> problems, List<Stall> stalls) {}
 
     /** A group member's subscription to one topic. A consumer of several topics has one entry per topic. */
     public record Member(String consumerId, String topic) {}
@@ -36,12 +37,14 @@ public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> gr
                                             group.getValue().members,
                                             member -> out.add(member.consumerId).add(member.topic))
                                     .addAll(group.getValue().problems, out::add));
+out.addAll(groups.entrySet().stream().filter(group -> !group.getValue().stalls.isEmpty()).toList(),
+group -> out.add(group.getKey()).addAll(group.getValue().stalls, stall -> stall.pack(out)));
                 })
                 .array();
     }
 
     public static NodeReport decode(byte[] bytes) {
-        Unpacker in = new Unpacker(ByteBuffer.wrap(bytes));
+        ByteBuffer source = ByteBuffer.wrap(bytes); Unpacker in = new Unpacker(source);
         Map<Integer, Traffic> traffic = new HashMap<>();
         for (int rest = in.nextInt(); rest > 0; rest--) {
             traffic.put(in.nextInt(), new Traffic((double) in.nextLong(), (double) in.nextLong()));
@@ -51,8 +54,13 @@ public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> gr
             groups.put(
                     in.nextText(),
                     new Presence(
-                            in.nextList(() -> new Member(in.nextText(), in.nextText())), in.nextList(in::nextText)));
-        }
+                            in.nextList(() -> new Member(in.nextText(), in.nextText())), in.nextList(in::nextText), List.of())); }
+// The report of a 0.3.0 node ends here.
+for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
+String name = in.nextText();
+List<Stall> stalls = in.nextList(() -> Stall.unpack(in)).stream().flatMap(Optional::stream).toList();
+groups.computeIfPresent(name, (key, group) -> new Presence(group.members, group.problems, stalls));
+}
         return new NodeReport(traffic, groups);
     }
 }

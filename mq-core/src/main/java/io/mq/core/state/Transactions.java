@@ -102,7 +102,7 @@ public final class Transactions implements StatePart {
      * @throws BrokerException with {@link Reason#TRANSACTION_UNDECIDED}
      */
     public void requireNoPreparedOffset(String group, PartitionId partition) {
-        if (preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0) {
+        if (hasPreparedOffset(group, partition)) {
             throw BrokerException.of(
                     Reason.TRANSACTION_UNDECIDED,
                     "partition %d cannot be assigned while a transaction is committing its offset; retry"
@@ -111,8 +111,12 @@ public final class Transactions implements StatePart {
         }
     }
 
-    boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
-        return preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0
+    public boolean hasPreparedOffset(String group, PartitionId partition) {
+return preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0;
+}
+
+boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
+        return hasPreparedOffset(group, partition)
                 && all().stream()
                         .flatMap(row -> row.parts().offsets().stream())
                         .anyMatch(part -> part.group().equals(group)

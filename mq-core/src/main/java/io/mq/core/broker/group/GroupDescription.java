@@ -1,5 +1,8 @@
 package io.mq.core.broker.group;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.mq.core.overview.Stall;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
@@ -18,6 +21,7 @@ import java.util.function.Predicate;
  * @param problems messages that explain why the group is stuck and how to fix it; normally empty
  * @param createdAt when the first member joined; empty for a group that has only offsets
  * @param queues for a queue group, the statistics for each of its topics
+ * @param stalls the topics in which the group makes no progress; known only to its coordinator
  */
 public record GroupDescription(
         String group,
@@ -26,7 +30,20 @@ public record GroupDescription(
         List<String> problems,
         GroupSettings settings,
         Optional<Instant> createdAt,
-        List<QueueStatistics> queues) {
+        List<QueueStatistics> queues, List<Stall> stalls) {
+
+GroupDescription withStalls(List<Stall> found) {
+return new GroupDescription(group, members, partitions, problems, settings, createdAt, queues, found);
+}
+
+/** Returns the number of consumers. A consumer of several topics has several entries in {@link #members}. */
+public int memberCount() {
+return (int) members.stream().map(MemberDescription::consumerId).distinct().count();
+}
+
+Set<String> topicsWithMembers() {
+return members.stream().map(MemberDescription::topic).collect(Collectors.toSet());
+}
 
     public GroupRecord.Kind kind() {
         return settings.kind();
@@ -37,7 +54,8 @@ public record GroupDescription(
      *
      * @param committed the next offset that the group will read; empty if nothing is committed
      * @param end the offset that the partition's next message will get
-     * @param lag the number of retained messages that the group has not committed
+     * @param lag the number of retained messages that the group has not committed, from the first one that it would
+     *     receive
      * @param owner the consumer to which the partition is currently assigned
      * @param position the next offset to be delivered to the owner
      */
@@ -69,7 +87,7 @@ public record GroupDescription(
                                 topics().stream().filter(seesTopic).toList(), problems),
                 settings,
                 createdAt,
-                queues.stream().filter(each -> seesTopic.test(each.topic())).toList());
+                queues.stream().filter(each -> seesTopic.test(each.topic())).toList(), stalls.stream().filter(each -> seesTopic.test(each.topic())).toList());
     }
 
     public List<String> topics() {

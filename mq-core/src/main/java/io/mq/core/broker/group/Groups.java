@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
@@ -55,7 +56,7 @@ public final class Groups {
     private final Seeker seeker;
     private final Queues queues;
     private final GroupConfigurer configurer;
-    private final GroupLimiter limiter;
+    private final GroupLimiter limiter; private final LagScanner scanner; private final StallDetector stalls;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     public Groups(
@@ -67,7 +68,7 @@ public final class Groups {
             GroupSequencer sequencer,
             GroupLimiter limiter,
             GroupConfigurer configurer,
-            Queues queues) {
+            Queues queues, LagScanner scanner, StallDetector stalls) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
@@ -77,7 +78,7 @@ public final class Groups {
         this.seeker = new Seeker(shards, delivery, clock, sequencer);
         this.queues = queues;
         this.configurer = configurer;
-        this.limiter = limiter;
+        this.limiter = limiter; this.scanner = scanner; this.stalls = stalls;
     }
 
     public GroupConfigurer configurer() {
@@ -251,15 +252,22 @@ public final class Groups {
         List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
         statistics.forEach(queue -> problems.addAll(queue.pauses()));
         topics.forEach(topic -> state.topic(topic).ifPresent(t -> problems.addAll(queues.damage(group, t))));
-        return new GroupDescription(
+        GroupDescription description = new GroupDescription(
                 group,
                 members,
                 partitions,
                 problems,
                 state.settings(group),
                 record.map(GroupRecord::createdAt),
-                statistics);
-    }
+                statistics, List.of());
+return description.withStalls(stalls.check(description));
+}
+
+/** Updates the lag of filtered groups and forgets deleted groups. Must be called before each sample. */
+public CompletableFuture<Void> refreshStatistics(Set<String> existing) {
+stalls.retain(existing);
+return scanner.advance();
+}
 
     private List<MemberDescription> members(String group) {
         return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group);
@@ -283,7 +291,8 @@ public final class Groups {
         Optional<GroupOffset> committed = state.offset(group, topic.partition(partition));
         long start = log.start();
         long end = log.end();
-        long next = Math.max(start, committed.map(GroupOffset::offset).orElse(start));
+        long uncommitted = Math.max(start, committed.map(GroupOffset::offset).orElse(start));
+long next = scanner.skip(group, topic.partition(partition), uncommitted);
         return new GroupPartition(
                 topic.name(),
                 partition,
@@ -326,7 +335,7 @@ public final class Groups {
                     return limiter.deleteEverywhere(group);
                 })
                 .thenApply(existed -> {
-                    subscriptions.groupDeleted(group);
+                    subscriptions.groupDeleted(group); stalls.forget(group);
                     return existed;
                 });
     }

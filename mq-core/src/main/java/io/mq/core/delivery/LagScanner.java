@@ -1,0 +1,217 @@
+package io.mq.core.delivery;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.GroupOffset;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.OffsetOutOfRangeException;
+import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Finds the first message after a log group's committed offset that the group would receive. Consumers commit only what
+ * they receive, so the filtered and expired messages before that one would otherwise count as lag forever.
+ *
+ * <p>Each node scans its own replica, so the result does not depend on the client, or on whether it is still connected.
+ * The scanner follows all groups that have a filter, and other groups on {@linkplain #watch request}.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class LagScanner {
+    private static final Logger LOG = System.getLogger(LagScanner.class.getName());
+
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** Limits the periodic scans to a tenth of one thread. */
+    private static final Duration STEP_MAX = INTERVAL.dividedBy(10);
+
+    /** A waiting message is examined again after this time, because it may have expired. */
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(30);
+
+    /** Small, because most scans end within a few messages. */
+    private static final int READ_BYTES = 32 << 10;
+
+    private final StateView state;
+    private final DeliveryContext context;
+    private final Executor executor;
+    private final Map<GroupOffset.Key, Gap> gaps = new ConcurrentHashMap<>();
+
+    /** The partitions that the current round has yet to scan. Used only by the running step. */
+    private final Deque<GroupOffset.Key> turns = new ArrayDeque<>();
+
+    /** Guarded by {@code this}. */
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+
+    /**
+     * A range of offsets in which a group receives nothing.
+     *
+     * @param isClosed whether the group would receive the message at {@code toExclusive}
+     */
+    private record Gap(Filter filter, long from, long toExclusive, boolean isClosed, long checkedNanos) {}
+
+    /** @param executor its threads block on the disk and must not be interrupted */
+    public LagScanner(StateView state, DeliveryContext context, Executor executor) {
+        this.state = state;
+        this.context = context;
+        this.executor = executor;
+    }
+
+    /** Returns the first offset, from {@code next} on, that the group is not known to skip. */
+    public long skip(String group, PartitionId partition, long next) {
+        return find(new GroupOffset.Key(group, partition), next)
+                .map(Gap::toExclusive)
+                .orElse(next);
+    }
+
+    /** Returns whether a scan has found a message for the group, from {@code next} on. */
+    public boolean hasFound(String group, PartitionId partition, long next) {
+        return find(new GroupOffset.Key(group, partition), next)
+                .filter(Gap::isClosed)
+                .isPresent();
+    }
+
+    /** Scans a partition from {@code next} on even if the group has no filter, until the group moves on. */
+    public void watch(String group, PartitionId partition, long next) {
+        gaps.putIfAbsent(new GroupOffset.Key(group, partition), emptyGap(group, next));
+    }
+
+    private Gap emptyGap(String group, long offset) {
+        return new Gap(state.filter(group), offset, offset, false, 0);
+    }
+
+    private Optional<Gap> find(GroupOffset.Key key, long next) {
+        return Optional.ofNullable(gaps.get(key))
+                .filter(gap ->
+                        gap.from <= next && next <= gap.toExclusive && gap.filter.equals(state.filter(key.group())));
+    }
+
+    /** Starts a step of limited duration unless one is running, and returns its completion. */
+    public synchronized CompletableFuture<Void> advance() {
+        if (running.isDone() && (!gaps.isEmpty() || hasFilteredGroups())) {
+            try {
+                running = CompletableFuture.runAsync(this::step, executor).exceptionally(failure -> {
+                    LOG.log(Level.WARNING, "The scan for filtered messages failed and will be retried", failure);
+                    return null;
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.log(Level.DEBUG, "The node is stopping", e);
+            }
+        }
+        return running.copy();
+    }
+
+    private boolean hasFilteredGroups() {
+        return state.groupSettings()
+                .anyMatch(settings -> !settings.isQueue() && !settings.filter().isEmpty());
+    }
+
+    private void step() {
+        if (turns.isEmpty()) {
+            state.groups().stream()
+                    .filter(group -> !state.settings(group).isQueue()
+                            && !state.filter(group).isAll())
+                    .flatMap(state::offsets)
+                    .forEach(offset -> watch(offset.group(), offset.partition(), offset.offset()));
+            turns.addAll(gaps.keySet());
+        }
+        // Long scans use only the time that is left after every partition has had its turn.
+        Deque<GroupOffset.Key> unfinished = new ArrayDeque<>();
+        long startNanos = context.nanoTime();
+        while (!(turns.isEmpty() && unfinished.isEmpty()) && context.nanoTime() - startNanos < STEP_MAX.toNanos()) {
+            GroupOffset.Key key = (turns.isEmpty() ? unfinished : turns).remove();
+            if (tryExtend(key)) {
+                unfinished.add(key);
+            }
+        }
+    }
+
+    /** Reads at most once, and returns whether the gap has grown and may grow further. */
+    private boolean tryExtend(GroupOffset.Key key) {
+        Optional<GroupOffset> committed = state.offset(key.group(), key.partition());
+        Optional<Topic> topic = state.topic(key.partition().topicId());
+        Optional<SegmentLog> log = state.log(key.partition());
+        if (committed.isEmpty()
+                || topic.isEmpty()
+                || log.isEmpty()
+                || state.settings(key.group()).isQueue()) {
+            gaps.remove(key);
+            return false;
+        }
+        long next = Math.max(log.get().start(), committed.get().offset());
+        Optional<Gap> known = find(key, next);
+        Gap gap = known.orElseGet(() -> emptyGap(key.group(), next));
+        if (known.isEmpty() && gap.filter.isAll()) {
+            gaps.remove(key);
+            return false;
+        }
+        boolean isCurrent = gap.toExclusive >= log.get().end()
+                || (gap.isClosed && context.nanoTime() - gap.checkedNanos < RECHECK_INTERVAL.toNanos());
+        Gap extended = isCurrent ? gap : extend(gap, topic.get(), key.partition(), log.get());
+        gaps.put(key, extended);
+        return !extended.isClosed && extended.toExclusive > gap.toExclusive;
+    }
+
+    private Gap extend(Gap gap, Topic topic, PartitionId partition, SegmentLog log) {
+        long offset = gap.toExclusive;
+        if (DownloadWaits.findEvicted(log, offset).isPresent()) {
+            // Statistics do not justify a download. Without a filter, the group most likely receives the message.
+            return endingAt(gap, offset, gap.filter.isAll());
+        }
+        DeliveryFilter filter =
+                new DeliveryFilter(topic, gap.filter, context.clock().millis());
+        try {
+            LogSlice stored = context.batches().read(partition, log, new LogCursor(offset), READ_BYTES);
+            LogSlice slice = context.decryptor().decrypt(partition, log, stored, ByteBuffer::allocate);
+            for (RecordBatch batch : slice.batches()) {
+                offset = firstAdmitted(filter, partition, batch, offset);
+                if (offset < batch.nextOffset()) {
+                    return endingAt(gap, offset, true);
+                }
+            }
+            return endingAt(gap, offset, false);
+        } catch (OffsetOutOfRangeException | SegmentNotCachedException removedMeanwhile) {
+            return gap;
+        } catch (IOException | InvalidBatchException | BrokerException e) {
+            LOG.log(Level.DEBUG, "An unreadable message counts as lag; delivery reports the failure", e);
+            return endingAt(gap, offset, true);
+        }
+    }
+
+    private Gap endingAt(Gap gap, long offset, boolean isClosed) {
+        return new Gap(gap.filter, gap.from, offset, isClosed, context.nanoTime());
+    }
+
+    /** Returns the offset after the batch if the filter admits none of its messages. */
+    private static long firstAdmitted(DeliveryFilter filter, PartitionId partition, RecordBatch batch, long from) {
+        List<ByteBuffer> records = BatchRecords.of(filter.topic(), partition, batch);
+        for (int number = (int) Math.max(0, from - batch.baseOffset()); number < records.size(); number++) {
+            ByteBuffer record = records.get(number);
+            long offset = batch.baseOffset() + number;
+            if (RecordCodec.isRecord(record) && filter.admits(batch, record, partition, offset, 1)) {
+                return offset;
+            }
+        }
+        return batch.nextOffset();
+    }
+}
