@@ -134,6 +134,57 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/purge:
+    post:
+      operationId: purgeTopic
+      tags: [topics]
+      summary: "Delete all messages of a topic, for all groups"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/PurgeTopic' }
+      responses:
+        '200':
+          description: "The result of the purge or dry run"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/PurgeResult' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/trim:
+    post:
+      operationId: trimTopic
+      tags: [topics]
+      summary: "Delete a topic's messages before an offset or a time, for all groups"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/TrimTopic' }
+      responses:
+        '200':
+          description: "The result of the trim or dry run"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/PurgeResult' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '416': { $ref: '#/components/responses/OutOfRange' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/shred:
     post:
       operationId: shredTopic
@@ -895,6 +946,31 @@ paths:
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
         '416': { $ref: '#/components/responses/OutOfRange' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/groups/{group}/purge:
+    post:
+      operationId: purgeGroup
+      tags: [groups]
+      summary: "Drop a queue group's unsettled messages"
+      parameters:
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/PurgeGroup' }
+      responses:
+        '200':
+          description: "The result of the purge or dry run"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/PurgeResult' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '429': { $ref: '#/components/responses/Busy' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }

@@ -99,8 +99,7 @@ final class UsageErrors {
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' consumes the next message"),
             Map.entry(
                     "purge",
-                    "'mq group seek GROUP --to latest' empties a queue, and 'mq topic delete' deletes the"
-                            + " messages"));
+                    "'mq group purge GROUP' empties a queue, and 'mq topic purge TOPIC' deletes the messages"));
 
     private UsageErrors() {}
 

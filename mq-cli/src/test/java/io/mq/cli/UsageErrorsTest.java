@@ -36,7 +36,7 @@ class UsageErrorsTest extends WithRecordingNode {
             show overview                    | the closest match is 'mq status'
             list queues                      | 'mq group list'
             declare queue name=jobs          | a queue is a topic with a queue group
-            purge queue name=jobs            | --to latest
+            purge queue name=jobs            | mq group purge
             topic create name=jobs           | use 'jobs' instead of 'name=jobs'
             publish routing_key=t payload=x  | use 't' instead of
             list consumers                   | 'mq group list'

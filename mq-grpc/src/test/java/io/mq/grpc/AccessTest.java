@@ -88,6 +88,8 @@ import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamRequest;
+import io.mq.proto.PurgeConsumerGroupRequest;
+import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.QueuedMessages;
 import io.mq.proto.Quota;
 import io.mq.proto.ReceiveRequest;
@@ -181,6 +183,14 @@ class AccessTest {
                                 .setTopic(ORDERS)
                                 .setTo(StartPosition.newBuilder().setEarliest(true))
                                 .setConsumerGroup("g")
+                                .build(),
+                        PurgeTopicRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setDryRun(true)
+                                .build(),
+                        PurgeConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("g")
+                                .setDryRun(true)
                                 .build(),
                         ListConsumerGroupsRequest.getDefaultInstance(),
                         DescribeConsumerGroupRequest.newBuilder()

@@ -63,13 +63,22 @@ final class GrpcAccessMatrix {
 
     /** Complete requests in protobuf's text format, by method. A connection id belongs to its first user. */
     private static final Map<String, String> FIELDS = Map.of(
-            "KeepConnection", "connection_id: NEW_ID",
-            "AcquireClaim", "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
-            "Transact", PUBLISH,
-            "AbortTransaction", "id { transactor_id: 1 sequence: 1 }",
-            "PrepareTransaction", "xid: 'x' " + PUBLISH,
-            "DecideTransaction", "xid: 'x' decision: ROLLBACK force: true",
-            "ForgetTransaction", "xid: 'x'");
+            "KeepConnection",
+            "connection_id: NEW_ID",
+            "AcquireClaim",
+            "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
+            "PurgeTopic",
+            "topic: 'orders' dry_run: true",
+            "Transact",
+            PUBLISH,
+            "AbortTransaction",
+            "id { transactor_id: 1 sequence: 1 }",
+            "PrepareTransaction",
+            "xid: 'x' " + PUBLISH,
+            "DecideTransaction",
+            "xid: 'x' decision: ROLLBACK force: true",
+            "ForgetTransaction",
+            "xid: 'x'");
 
     private final Channel channel;
     private long lastId;

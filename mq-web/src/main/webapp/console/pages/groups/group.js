@@ -7,6 +7,7 @@ import { stateOf } from '../../ui/figures.js';
 import { words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Heading, Loaded, Notice, Tabs } from '../../ui/parts.js';
+import { PurgeGroup } from '../../ui/purge.js';
 import { OpenMessages, Why } from './delivery.js';
 import { Members, Progress } from './progress.js';
 import { Seek } from './seek.js';
@@ -33,6 +34,8 @@ export function Group({ name, tabName, query }) {
   return html`
     <${Heading} title=${name} parent=${{ label: 'Groups', href: '#/groups' }}
         badge=${group && html`${stateOf(group)}<${Badge}>${words(group.ackMode)}<//>`}>
+      ${group?.ackMode === 'QUEUE' && may('group', 'seek') && html`
+        <${Opener} dialog=${PurgeGroup} with=${{ name, topics }}>Purge<//>`}
       ${group && may('group', 'seek') && html`
         <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
     <//>

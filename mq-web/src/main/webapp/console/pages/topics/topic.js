@@ -7,6 +7,7 @@ import { Opener } from '../../ui/dialog.js';
 import { bytes, compact, count } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card, Facts, Heading, Loaded, Tabs } from '../../ui/parts.js';
+import { PurgeTopic } from '../../ui/purge.js';
 import { figure, Table } from '../../ui/table.js';
 import { GroupList } from '../groups/list.js';
 import { Browser } from './browser.js';
@@ -29,6 +30,8 @@ export function Topic({ name, tabName, query }) {
   const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
   return html`
     <${Heading} title=${name} parent=${{ label: 'Topics', href: '#/topics' }}>
+      ${polled.data && may?.('topic', 'delete') && html`
+        <${Opener} dialog=${PurgeTopic} with=${{ name }}>Purge<//>`}
       ${polled.data && may?.('topic', 'publish') && html`
         <${Opener} class="primary" dialog=${Publish} with=${{ topic: name }}>Publish<//>`}
     <//>

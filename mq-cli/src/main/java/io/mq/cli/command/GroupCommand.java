@@ -295,6 +295,18 @@ public record GroupCommand(CliInvocation call) {
                 "endOffset");
     }
 
+    @Command(name = "purge", description = "Drop all unsettled messages of a queue group. Other groups keep them.")
+    void purge(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Parameters(
+                            paramLabel = "TOPIC",
+                            arity = "0..1",
+                            description = "Use only this topic. Default: all topics that the group reads.")
+                    String topic,
+            @Mixin PurgeOptions purge) {
+        purge.run(call, Route.of("groups", name, "purge"), Json.of("topic", topic), "group '" + name + "'");
+    }
+
     @Command(
             name = "free",
             aliases = "deliver-now",

@@ -1,6 +1,7 @@
 package io.mq.cli.command;
 
 import io.mq.cli.command.OptionValues.Size;
+import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
@@ -161,6 +162,43 @@ public record TopicCommand(CliInvocation call) {
                 .formatted(name, Units.count(call.rest().get(topic).number("messages"), "message")));
         call.rest().send("DELETE", topic, null);
         call.done(Json.of("deleted", name), "Deleted topic '" + name + "'.");
+    }
+
+    @Command(name = "purge", description = "Delete all messages of a topic, but keep its settings and groups.")
+    void purge(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Option(
+                            names = {"--partition", "-p"},
+                            paramLabel = "N",
+                            description = "Use only this partition. Default: all partitions.")
+                    Integer partition,
+            @Mixin PurgeOptions purge) {
+        purge.run(call, Route.of("topics", name, "purge"), Json.of("partition", partition), "topic '" + name + "'");
+    }
+
+    @Command(name = "trim", description = "Delete the messages before an offset or a time.")
+    void trim(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Option(
+                            names = "--before",
+                            required = true,
+                            paramLabel = "POSITION",
+                            description =
+                                    "The first position to keep: an offset, a timestamp with a time zone, or an age such as 90m.")
+                    Position before,
+            @Option(
+                            names = {"--partition", "-p"},
+                            paramLabel = "N",
+                            description = "Use only this partition. Default: all partitions.")
+                    Integer partition,
+            @Mixin PurgeOptions purge) {
+        OptionValues.require(
+                before.offset().isPresent() || before.time().isPresent(),
+                "--before needs an offset or a time; 'mq topic purge' deletes all messages");
+        Json request = Json.of("partition", partition)
+                .with("beforeOffset", before.offset().orElse(null))
+                .with("beforeTime", before.time().orElse(null));
+        purge.run(call, Route.of("topics", name, "trim"), request, "topic '" + name + "'");
     }
 
     @Command(

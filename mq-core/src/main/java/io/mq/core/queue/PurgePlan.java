@@ -8,6 +8,7 @@ import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +28,9 @@ final class PurgePlan {
     static String encode(List<Purged.Partition> partitions) {
         ByteBuffer packed =
                 Packer.pack(out -> out.addAll(partitions, each -> out.add(new Place(each.id(), each.before()))));
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(packed.array());
+        return StandardCharsets.US_ASCII
+                .decode(Base64.getUrlEncoder().withoutPadding().encode(packed))
+                .toString();
     }
 
     /** Returns, for each of the requested partitions, the offset from which the plan protects messages. */

@@ -53,6 +53,7 @@ import io.mq.core.command.OpenConnectionCommand;
 import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.PurgeQueueCommand;
 import io.mq.core.command.PutAccessEntryCommand;
 import io.mq.core.command.PutClaimCommand;
 import io.mq.core.command.PutGroupRecordCommand;
@@ -74,6 +75,7 @@ import io.mq.core.command.TransactionParts.Ack;
 import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.command.TransactionParts.BatchPart;
 import io.mq.core.command.TransactionParts.OffsetPart;
+import io.mq.core.command.TrimCommand;
 import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.encryption.ConfiguredKey;
@@ -257,6 +259,7 @@ final class LargestCommands {
                 new AlterTopicCommand(2, 0, DELETING),
                 new PutTopicCommand(spreadTopic(15, DELETING)),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
+                new TrimCommand(PARTITION, Long.MAX_VALUE, MILLIS),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
@@ -295,6 +298,7 @@ final class LargestCommands {
         add(
                 new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, NOW)),
                 new SeekCommand(group, NOW, List.of(new SeekCommand.Target(PARTITION, 1))),
+                new PurgeQueueCommand(new QueueId(group, PARTITION), 1, MILLIS),
                 new AssignPartitionCommand(group, PARTITION, Long.MAX_VALUE - 1),
                 new CommitOffsetCommand(
                         group, PARTITION, 2, text(METADATA_CHARS_MAX), NOW, OptionalLong.of(Long.MAX_VALUE)),

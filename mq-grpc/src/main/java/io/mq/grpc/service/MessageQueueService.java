@@ -6,6 +6,7 @@ import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.message.Topic;
+import io.mq.core.session.PurgeSession;
 import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.consume.CallSubscriber;
@@ -21,6 +22,7 @@ import io.mq.grpc.forward.ClientAddress;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.GroupMessages;
+import io.mq.grpc.wire.PurgeMessages;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.SeekMessages;
 import io.mq.grpc.wire.StartPositions;
@@ -56,6 +58,9 @@ import io.mq.proto.PeekRequest;
 import io.mq.proto.PeekResponse;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
+import io.mq.proto.PurgeConsumerGroupRequest;
+import io.mq.proto.PurgeResponse;
+import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SubscribeRequest;
@@ -249,6 +254,31 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller, () -> session.deleteTopic(request.getName()), to(DeleteTopicResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void purgeTopic(PurgeTopicRequest request, StreamObserver<PurgeResponse> caller) {
+        PurgeSession purges = auth.currentSession().purges();
+        responses.send(
+                caller,
+                () -> purges.topic(
+                        request.getTopic(),
+                        PurgeMessages.partition(request),
+                        PurgeMessages.before(request),
+                        PurgeMessages.options(request.getDryRun(), request.getPlan())),
+                PurgeMessages::toProto);
+    }
+
+    @Override
+    public void purgeConsumerGroup(PurgeConsumerGroupRequest request, StreamObserver<PurgeResponse> caller) {
+        PurgeSession purges = auth.currentSession().purges();
+        responses.send(
+                caller,
+                () -> purges.group(
+                        request.getConsumerGroup(),
+                        PurgeMessages.topic(request),
+                        PurgeMessages.options(request.getDryRun(), request.getPlan())),
+                PurgeMessages::toProto);
     }
 
     @Override

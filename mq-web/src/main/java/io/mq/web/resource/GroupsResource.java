@@ -5,6 +5,7 @@ import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.overview.GroupSample;
+import io.mq.core.queue.PurgeOptions;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.GroupJson.CommitOffset;
@@ -15,6 +16,8 @@ import io.mq.web.representation.GroupJson.GroupList;
 import io.mq.web.representation.GroupJson.GroupOffsets;
 import io.mq.web.representation.GroupJson.SeekGroup;
 import io.mq.web.representation.GroupJson.SoughtGroup;
+import io.mq.web.representation.PurgeJson;
+import io.mq.web.representation.PurgeJson.PurgeResult;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
@@ -138,6 +141,15 @@ public class GroupsResource {
                         commit.offset(),
                         commit.metadata() == null ? "" : commit.metadata()),
                 committed -> new CommittedOffset(committed.offset()));
+    }
+
+    @POST
+    @Path("{group}/purge")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<PurgeResult> purge(@PathParam("group") String group, PurgeJson.PurgeGroup purge) {
+        PurgeOptions options = PurgeJson.options(purge.dryRun(), purge.plan());
+        return responder.of(
+                session.purges().group(group, Optional.ofNullable(purge.topic()), options), PurgeResult::of);
     }
 
     @POST

@@ -2,10 +2,14 @@ package io.mq.web.resource;
 
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
+import io.mq.core.queue.PurgeOptions;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.PurgeJson;
+import io.mq.web.representation.PurgeJson.PurgeResult;
 import io.mq.web.representation.ShreddedTopic;
 import io.mq.web.representation.TopicJson.AlterTopic;
 import io.mq.web.representation.TopicJson.CreateTopic;
@@ -138,6 +142,26 @@ public class TopicsResource {
         return responder.of(
                 session.cancelScheduled(topic, scheduleId),
                 cancelled -> Response.noContent().build());
+    }
+
+    @POST
+    @Path("{topic}/purge")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<PurgeResult> purge(@PathParam("topic") String topic, PurgeJson.PurgeTopic purge) {
+        PurgeOptions options = PurgeJson.options(purge.dryRun(), purge.plan());
+        return responder.of(
+                session.purges().topic(topic, PurgeJson.partition(purge.partition()), StartPosition.LATEST, options),
+                PurgeResult::of);
+    }
+
+    @POST
+    @Path("{topic}/trim")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<PurgeResult> trim(@PathParam("topic") String topic, PurgeJson.TrimTopic trim) {
+        PurgeOptions options = PurgeJson.options(trim.dryRun(), trim.plan());
+        return responder.of(
+                session.purges().topic(topic, PurgeJson.partition(trim.partition()), trim.position(), options),
+                PurgeResult::of);
     }
 
     @POST
