@@ -4,8 +4,12 @@ import io.mq.batch.Record;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
-/** The message that a filter is evaluated against. */
-record Candidate(Record record, long appendTimeMillis, long attempt, Supplier<String> id) {
+/**
+ * The message that a filter is evaluated against.
+ *
+ * @param fields null unless the filter belongs to a search
+ */
+record Candidate(Record record, long appendTimeMillis, long attempt, Supplier<String> id, SearchNames.Fields fields) {
 
     /** Returns the value of the last header with this name, or null if there is none. */
     String header(String name) {

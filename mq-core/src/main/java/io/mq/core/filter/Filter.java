@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public final class Filter {
 
-    public static final Filter ALL = new Filter("", message -> true, false, 0);
+    public static final Filter ALL = new Filter("", message -> true, false, 0, null);
 
     /**
      * The maximum filter length. It allows a list of a hundred UUIDs, and also bounds the evaluation cost per message.
@@ -29,11 +29,15 @@ public final class Filter {
     private final boolean usesAttempt;
     private final int heapBytes;
 
-    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes) {
+    /** Null unless the filter belongs to a search. */
+    private final SearchNames searchNames;
+
+    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes, SearchNames searchNames) {
         this.text = text;
         this.condition = condition;
         this.usesAttempt = usesAttempt;
         this.heapBytes = heapBytes;
+        this.searchNames = searchNames;
     }
 
     /**
@@ -47,6 +51,15 @@ public final class Filter {
 
     /** Like {@link #parse(String)}, with the name of the request field for error messages. */
     public static Filter parse(String field, String text) {
+        return parse(field, text, null);
+    }
+
+    /** Like {@link #parse(String)}, but names of the default dialect can also be fields of a JSON payload. */
+    public static Filter parseForSearch(String text) {
+        return parse("filter", text, text.startsWith(STRICT_PREFIX) ? null : new SearchNames());
+    }
+
+    private static Filter parse(String field, String text, SearchNames searchNames) {
         boolean isStrict = text.startsWith(STRICT_PREFIX);
         String body = isStrict ? text.substring(STRICT_PREFIX.length()) : text;
         if (text.isBlank()) {
@@ -59,14 +72,19 @@ public final class Filter {
         if (body.isBlank()) {
             return ALL;
         }
-        Parser parser = new Parser(field, body, isStrict);
+        Parser parser = new Parser(field, body, isStrict, searchNames);
         Expression condition = parser.parse();
-        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length());
+        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length(), searchNames);
     }
 
     /** Returns whether the result for a message can change from one delivery attempt to the next. */
     public boolean usesAttempt() {
         return usesAttempt;
+    }
+
+    /** Returns the names that {@link #parseForSearch} has found. Other filters report none. */
+    public SearchNames searchNames() {
+        return searchNames == null ? new SearchNames() : searchNames;
     }
 
     public int heapBytes() {
@@ -97,7 +115,9 @@ public final class Filter {
      * @param id supplies mq's id of the message
      */
     public boolean matches(Record record, long appendTimeMillis, int attempt, Supplier<String> id) {
-        return Boolean.TRUE.equals(Values.truth(condition.of(new Candidate(record, appendTimeMillis, attempt, id))));
+        SearchNames.Fields fields = searchNames == null ? null : searchNames.fieldsOf(record);
+        return Boolean.TRUE.equals(
+                Values.truth(condition.of(new Candidate(record, appendTimeMillis, attempt, id, fields))));
     }
 
     @Override

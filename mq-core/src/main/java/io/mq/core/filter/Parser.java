@@ -43,6 +43,16 @@ final class Parser {
 
     private final Tokens tokens;
     private final boolean isStrict;
+
+    /** Null unless the filter belongs to a search. */
+    private final SearchNames searchNames;
+
+    /** The number of names parsed so far. */
+    private int names;
+
+    /** The path with {@code [*]} in the predicate that is being parsed, or null. */
+    private SearchNames.Element element;
+
     private int patternChars;
     private boolean usesAttempt;
     private int depth;
@@ -53,8 +63,9 @@ final class Parser {
      */
     private boolean subtracted;
 
-    Parser(String field, String text, boolean isStrict) {
-        this.tokens = new Tokens(field, text, isStrict);
+    Parser(String field, String text, boolean isStrict, SearchNames searchNames) {
+        this.tokens = new Tokens(field, text, isStrict, searchNames != null);
+        this.searchNames = searchNames;
         this.isStrict = isStrict;
     }
 
@@ -115,8 +126,23 @@ final class Parser {
             return new Term(
                     ValueType.CONDITION, place, negatedIf(true, require(ValueType.CONDITION, nested(this::not))));
         }
+        return predicate(place);
+    }
+
+    private Term predicate(int place) {
+        SearchNames.Element outer = element;
+        element = null;
+        int namesBefore = names;
         Term left = sum();
         Expression predicate = predicateOf(left);
+        if (element != null) {
+            // A second name would be evaluated once per element, at a cost that is quadratic in the message size.
+            if (predicate == null || names > namesBefore + 1) {
+                throw tokens.refusal(place, "compare a path with [*] to a literal, as in items[*].price > 100");
+            }
+            predicate = element.any(predicate);
+        }
+        element = outer;
         return predicate == null ? left : new Term(ValueType.CONDITION, place, predicate);
     }
 
@@ -206,7 +232,9 @@ final class Parser {
         return message -> {
             Object value = operand.of(message);
             Number found = Values.number(value);
-            return value == null ? null : found != null && numbers.stream().anyMatch(n -> Values.equal(found, n, true));
+            return Values.isUnknown(value)
+                    ? null
+                    : found != null && numbers.stream().anyMatch(n -> Values.equal(found, n, true));
         };
     }
 
@@ -294,7 +322,7 @@ final class Parser {
             case TEXT -> Term.constant(ValueType.TEXT, place, isStrict ? new Values.Text(text()) : text());
             case NUMBER -> Term.constant(ValueType.NUMBER, place, number(""));
             case NAME -> named(tokens.take(), place);
-            case QUOTED_NAME -> Term.header(tokens.take(), place);
+            case QUOTED_NAME -> header(tokens.take(), place);
             case SYMBOL, END ->
                 throw tokens.refusal(
                         place,
@@ -305,8 +333,27 @@ final class Parser {
     }
 
     private Term named(String name, int place) {
+        names++;
         usesAttempt |= name.equals("JMSXDeliveryCount") || (!isStrict && name.equals("attempt"));
-        return isStrict ? Term.strictlyNamed(name, place) : Term.named(name, place);
+        return isStrict
+                ? Term.strictlyNamed(name, place)
+                : Term.named(name, place, searchNames == null ? Term::header : this::field);
+    }
+
+    private Term header(String name, int place) {
+        names++;
+        if (searchNames != null) {
+            searchNames.addHeader(name);
+        }
+        return Term.header(name, place);
+    }
+
+    private Term field(String name, int place) {
+        Term field = searchNames.addField(name, place);
+        if (field.value() instanceof SearchNames.Element found) {
+            element = found;
+        }
+        return field;
     }
 
     private String text() {
@@ -355,6 +402,9 @@ final class Parser {
     private Expression require(ValueType type, Term term) {
         if (term.type() != type && term.type() != ValueType.ANY) {
             String hint = subtracted ? "; a name with a hyphen goes in double quotes, as in \"content-type\"" : "";
+            if (subtracted && searchNames != null) {
+                hint += " for a header or $.\"order-id\" for a JSON field";
+            }
             throw tokens.refusal(term.place(), "expected " + type.words + " but found " + term.type().words + hint);
         }
         return term.value();

@@ -2,6 +2,7 @@ package io.mq.core.filter;
 
 import io.mq.core.filter.Values.Text;
 import java.util.Objects;
+import java.util.function.BiFunction;
 
 /**
  * A parsed part of a filter.
@@ -36,8 +37,8 @@ record Term(ValueType type, int place, Expression value, boolean isName) {
         return name(ValueType.ANY, place, message -> message.header(name));
     }
 
-    /** Resolves an identifier of the default dialect. */
-    static Term named(String name, int place) {
+    /** Resolves an identifier of the default dialect. {@code unreserved} resolves those without a fixed meaning. */
+    static Term named(String name, int place, BiFunction<String, Integer, Term> unreserved) {
         return switch (name) {
             case "key", "JMSXGroupID" -> name(ValueType.ANY, place, Candidate::key);
             case "attempt", "JMSXDeliveryCount" -> name(ValueType.NUMBER, place, Candidate::attempt);
@@ -45,7 +46,7 @@ record Term(ValueType type, int place, Expression value, boolean isName) {
             case "JMSDeliveryMode" -> name(ValueType.TEXT, place, message -> "PERSISTENT");
             case "JMSPriority" ->
                 name(ValueType.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
-            default -> header(name, place);
+            default -> unreserved.apply(name, place);
         };
     }
 

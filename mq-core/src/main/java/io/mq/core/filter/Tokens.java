@@ -24,6 +24,8 @@ final class Tokens {
     private static final Set<String> KEYWORDS =
             Set.of("NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE");
     private static final Pattern NAME = Pattern.compile("\\p{javaJavaIdentifierStart}[.\\p{javaJavaIdentifierPart}]*+");
+    private static final Pattern PATH =
+            Pattern.compile("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+(?:" + FieldPath.STEP + ")*+");
     private static final Pattern NUMBER = Pattern.compile(Values.DECIMAL + "[.\\w]*+");
     private static final Pattern SYMBOL = Pattern.compile("<>|<=|>=|!=|[-+*/=<>(),]");
 
@@ -36,16 +38,18 @@ final class Tokens {
     private final String field;
     private final String text;
     private final boolean isStrict;
+    private final boolean hasPaths;
     private int count;
     private int start;
     private int end;
     private Kind kind;
     private String value;
 
-    Tokens(String field, String text, boolean isStrict) {
+    Tokens(String field, String text, boolean isStrict, boolean hasPaths) {
         this.field = field;
         this.text = text;
         this.isStrict = isStrict;
+        this.hasPaths = hasPaths;
         advance();
     }
 
@@ -113,12 +117,14 @@ final class Tokens {
             readQuoted("'", Kind.TEXT);
         } else if (text.charAt(start) == '"') {
             readQuoted("\"", Kind.QUOTED_NAME);
-        } else if (tryRead(NAME, Kind.NAME)) {
+        } else if (tryRead(hasPaths ? PATH : NAME, Kind.NAME)) {
             String upper = value.toUpperCase(Locale.ROOT);
             if (KEYWORDS.contains(upper)) {
                 kind = Kind.SYMBOL;
                 value = upper;
             }
+        } else if (hasPaths && text.charAt(start) == '[') {
+            throw refusal(start, "expected a path such as items[0].sku, items[*].sku or $.\"order-id\"");
         } else if (!tryRead(NUMBER, Kind.NUMBER) && !tryRead(SYMBOL, Kind.SYMBOL)) {
             throw refusal(start, "expected a name, a value or an operator such as =, <>, AND, OR, NOT");
         }

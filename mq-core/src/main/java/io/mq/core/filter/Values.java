@@ -29,7 +29,14 @@ final class Values {
         }
     }
 
+    /** A JSON object, array or oversized value. It is not NULL, but every comparison with it is unknown. */
+    static final Object OPAQUE = new Object();
+
     private Values() {}
+
+    static boolean isUnknown(Object value) {
+        return value == null || value == OPAQUE;
+    }
 
     /** Tests a string. Returns null for a value of another type. */
     static Boolean test(Object value, Predicate<String> condition) {
@@ -70,7 +77,7 @@ final class Values {
 
     /** @param wanted true for {@code =}, false for {@code <>}; both operators yield false for incompatible types */
     static Boolean equal(Object left, Object right, boolean wanted) {
-        if (left == null || right == null) {
+        if (isUnknown(left) || isUnknown(right)) {
             return null;
         }
         if (left instanceof Number || right instanceof Number) {
@@ -86,7 +93,7 @@ final class Values {
 
     /** @param wanted tests the comparison result, which is negative, zero or positive */
     static Boolean ordered(Object left, Object right, IntPredicate wanted) {
-        if (left == null || right == null) {
+        if (isUnknown(left) || isUnknown(right)) {
             return null;
         }
         Number a = number(left);

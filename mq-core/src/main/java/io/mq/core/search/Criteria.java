@@ -41,7 +41,7 @@ public record Criteria(Optional<ByteBuffer> key, Map<String, String> headers, St
         return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
     }
 
-    boolean areMetBy(Record record, long appendTimeMillis, Supplier<String> id) {
+    public boolean areMetBy(Record record, long appendTimeMillis, Supplier<String> id) {
         return (key.isEmpty() || key.equals(record.key()))
                 && (headers.isEmpty() || hasHeaders(record))
                 && filter.matches(record, appendTimeMillis, 1, id)

@@ -15,7 +15,17 @@ import java.util.Optional;
  *     requested number of recent matches; otherwise 0
  * @param cursor the cursor for the next request; empty when the search is complete
  */
-public record Findings(List<Hit> hits, long scanned, long remaining, long unsearched, Optional<String> cursor) {
+public record Findings(
+        List<Hit> hits, long scanned, long remaining, long unsearched, Optional<String> cursor, Missing missing) {
+
+    /**
+     * The names in the criteria that no examined message had. Empty unless the request examined messages and found none.
+     *
+     * @param fields the names that were neither a header nor a JSON field
+     */
+    public record Missing(List<String> headers, List<String> fields) {
+        static final Missing NONE = new Missing(List.of(), List.of());
+    }
 
     /** @param payloadBytes the stored size of the payload; the payload in {@code record} may be truncated */
     public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {}

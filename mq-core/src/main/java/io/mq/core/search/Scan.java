@@ -53,6 +53,7 @@ final class Scan {
     private final Topic topic;
     private final Query query;
     private final CacheUse cache;
+    private final MissingNames missing;
     private final List<Findings.Hit> hits = new ArrayList<>();
     private long scanned;
     private long scannedBytes;
@@ -68,6 +69,7 @@ final class Scan {
         this.topic = topic;
         this.query = query;
         this.cache = cache;
+        this.missing = new MissingNames(query.criteria());
     }
 
     List<Findings.Hit> hits() {
@@ -76,6 +78,10 @@ final class Scan {
 
     long scanned() {
         return scanned;
+    }
+
+    Findings.Missing missing() {
+        return scanned > 0 && hits.isEmpty() ? missing.result() : Findings.Missing.NONE;
     }
 
     /** Throws the cache miss that has ended this scan, if any, so that the request is repeated after the download. */
@@ -170,6 +176,8 @@ final class Scan {
                             .areMetBy(record, batch.appendTimeMillis(), () -> MessageId.of(place.log(), place.offset()))
                     && deliveryFilter.admits(batch, encoded, place.log(), place.offset(), 1)) {
                 keep(place, batch, record);
+            } else if (hits.isEmpty()) {
+                missing.examine(record);
             }
         } catch (InvalidBatchException e) {
             BatchRecords.unreadable(topic, place.log(), place.offset(), place.offset(), e);

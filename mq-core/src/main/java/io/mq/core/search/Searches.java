@@ -98,7 +98,8 @@ public final class Searches {
                     scan.scanned(),
                     rest.remaining(),
                     0,
-                    rest.remaining() == 0 ? Optional.empty() : Optional.of(rest.text())));
+                    rest.remaining() == 0 ? Optional.empty() : Optional.of(rest.text()),
+                    scan.missing()));
         });
     }
 
@@ -213,7 +214,7 @@ public final class Searches {
         Collections.reverse(hits);
         long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;
         return new Findings(
-                hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()));
+                hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()), scan.missing());
     }
 
     private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {
@@ -222,8 +223,8 @@ public final class Searches {
                 || scan.isOverBudget()
                 || isDraining
                 || context.nanoClock().getAsLong() - deadlineNanos >= 0) {
-            return CompletableFuture.completedFuture(
-                    new Findings(scan.hits(), scan.scanned(), rest.remaining(), 0, Optional.of(rest.text())));
+            return CompletableFuture.completedFuture(new Findings(
+                    scan.hits(), scan.scanned(), rest.remaining(), 0, Optional.of(rest.text()), scan.missing()));
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         var unused = tailing.schedule(() -> pause.complete(null), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

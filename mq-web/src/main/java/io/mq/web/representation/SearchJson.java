@@ -66,7 +66,16 @@ public final class SearchJson {
             Long unsearched,
 
             @Schema(description = "Absent at the end of a search")
-            String cursor) {
+            String cursor,
+
+            @Schema(description = "If this request found nothing: the requested headers that no scanned message had")
+            List<String> missingHeaders,
+
+            @Schema(
+                    description =
+                            "If this request found nothing: the filter's names that no scanned message had as a header"
+                                    + " or a JSON field")
+            List<String> missingFields) {
         public static FoundMessages of(Findings findings, MessageBody body) {
             return new FoundMessages(
                     findings.hits().stream()
@@ -75,7 +84,13 @@ public final class SearchJson {
                     findings.scanned(),
                     findings.remaining(),
                     findings.unsearched() == 0 ? null : findings.unsearched(),
-                    findings.cursor().orElse(null));
+                    findings.cursor().orElse(null),
+                    nullIfEmpty(findings.missing().headers()),
+                    nullIfEmpty(findings.missing().fields()));
+        }
+
+        private static List<String> nullIfEmpty(List<String> names) {
+            return names.isEmpty() ? null : names;
         }
     }
 }

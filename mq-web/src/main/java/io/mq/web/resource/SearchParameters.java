@@ -56,16 +56,19 @@ public class SearchParameters {
     @Context
     private UriInfo uri;
 
-    Query toQuery(String topic) {
-        Criteria criteria = new Criteria(
+    Criteria toCriteria() {
+        return new Criteria(
                 EnumNames.given(key).map(StandardCharsets.UTF_8::encode),
                 PublishResource.headerParameters(uri),
                 text,
-                Filter.parse(filter));
+                Filter.parseForSearch(filter));
+    }
+
+    Query toQuery(String topic) {
         return new Query(
                 topic,
                 Optional.ofNullable(partition),
-                criteria,
+                toCriteria(),
                 max,
                 Objects.requireNonNullElse(truncate, Integer.MAX_VALUE),
                 cursor);

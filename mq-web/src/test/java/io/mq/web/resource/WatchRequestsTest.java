@@ -99,6 +99,19 @@ class WatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void searchAndTailFilterOnJsonFieldsAndNameWhatNoMessageHad() {
+        publish(1);
+        call(201, "POST " + topic + "/messages", "{'encoding': 'utf8', 'payload': '{\\'amount\\': 189}'}");
+
+        for (String request : List.of(topic + "/messages?", topic + "/tail?last=5&")) {
+            assertThat(all("offset", get(request + "filter=amount%3E100"))).containsExactly("1");
+            assertThat(get(request + "filter=amount%3E200")).doesNotContain("missing");
+            assertThat(get(request + "filter=amount%3Etotal&header.amount="))
+                    .contains("'missingFields':['total']", "'missingHeaders':['amount']");
+        }
+    }
+
+    @Test
     void invalidParametersAreRejectedWithExplanation() {
         Map.of(
                         "/topics?sort=size",
