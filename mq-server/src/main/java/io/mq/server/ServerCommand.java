@@ -93,7 +93,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     static CommandLine commandLine(SettingOptions settings) {
-        CommandLine commandLine = new CommandLine(new ServerCommand());
+        CommandLine commandLine = new CommandLine(new ServerCommand()).setCaseInsensitiveEnumValuesAllowed(true);
         settings.addTo(commandLine.getCommandSpec());
         CLI_COMMANDS.forEach(
                 cliCommand -> commandLine.addSubcommand(cliCommand.name(), placeholderFor(cliCommand, commandLine)));

@@ -145,6 +145,13 @@ public abstract class RequestsContract {
                         400,
                         "dead_leter",
                         "the closest match is deadLetter"),
+                post(
+                        MESSAGES,
+                        "{\"orderId\":1}",
+                        400,
+                        "orderId is not known here; to publish a JSON document as it is"),
+                post(MESSAGES, "[{\"orderId\":1}]", 400, "application/octet-stream"),
+                post(MESSAGES, "{\"payload\":{\"orderId\":1}}", 400, "application/octet-stream"),
                 post(MESSAGES, "{\"Payload\":\"SGk=\"}", 400, "Payload", "the closest match is payload"),
                 post(MESSAGES, "{}", 400, "payload is missing"),
                 post(MESSAGES, "{\"partition\":0}", 400, "payload is missing"),

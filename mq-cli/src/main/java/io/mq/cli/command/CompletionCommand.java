@@ -1,6 +1,7 @@
 package io.mq.cli.command;
 
 import io.mq.cli.shell.Resources;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,7 +19,7 @@ public final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        OptionValues.require(shell.matches("bash|zsh|fish"), "the shell must be bash, zsh or fish");
-        call.shell().out().text(Resources.text("completion/mq." + shell));
+        OptionValues.require(shell.matches("(?i)bash|zsh|fish"), "the shell must be bash, zsh or fish");
+        call.shell().out().text(Resources.text("completion/mq." + shell.toLowerCase(Locale.ROOT)));
     }
 }

@@ -5,9 +5,15 @@ import io.mq.cli.message.Sink;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
+import java.util.Map;
+import java.util.Stack;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(name = "tail", description = "Print a topic's latest messages, then follow new ones.")
 public final class TailCommand implements Runnable {
@@ -28,13 +34,36 @@ public final class TailCommand implements Runnable {
             description = "Exit instead of waiting for new messages.")
     private boolean exitsAtEnd;
 
-    @Option(
-            names = {"--follow", "-f"},
-            hidden = true)
+    @Option(names = "--follow", hidden = true)
     private boolean follows;
+
+    @Option(names = "-f", hidden = true, preprocessor = FormatOrFollow.class)
+    private boolean hasShortFollow;
+
+    /** The argument after a {@code -f} that meant "follow". */
+    private String afterShortFollow = "";
+
+    @Spec
+    private CommandSpec spec;
 
     @Mixin
     private PrintOptions print;
+
+    /** {@code -f} means "format" in kcat and "follow" in tail(1). A placeholder in the next argument tells them apart. */
+    public static final class FormatOrFollow implements IParameterPreprocessor {
+        @Override
+        public boolean preprocess(
+                Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+            TailCommand tail = (TailCommand) command.userObject();
+            String next = arguments.isEmpty() ? "" : arguments.peek();
+            if (next.matches("(?s)(?!--?[a-zA-Z]).*%[sSkKhtpoTR].*")) {
+                tail.print.setFormat(arguments.pop());
+                return true;
+            }
+            tail.afterShortFollow = next;
+            return false;
+        }
+    }
 
     public TailCommand(CliInvocation call) {
         this.call = call;
@@ -42,7 +71,13 @@ public final class TailCommand implements Runnable {
 
     @Override
     public void run() {
-        OptionValues.require(!(follows && exitsAtEnd), "specify --follow or --exit, not both");
+        if (hasShortFollow
+                && afterShortFollow.equals(spec.positionalParameters().get(1).getValue())) {
+            call.shell()
+                    .printStatus("Searching for '" + afterShortFollow
+                            + "': -f means --follow unless a format such as '%k %s' comes next.");
+        }
+        OptionValues.require(!((follows || hasShortFollow) && exitsAtEnd), "specify --follow or --exit, not both");
         Sink sink = print.sink(call);
         Route tail = match.route("tail").with("max", Search.PAGE_MESSAGES_MAX);
         Route next = tail.with("last", last == 0 ? null : last);

@@ -18,19 +18,24 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
             "earliest, latest, an offset, a timestamp with a time zone, or an age such as 90m";
 
     public static Position parse(String text) {
-        if (text.matches("earliest|beginning|oldest|start")) {
+        if (text.matches("(?i)earliest|beginning|oldest|start")) {
             return EARLIEST;
         }
-        if (text.matches("latest|end|newest|now")) {
+        if (text.matches("(?i)latest|end|newest|now")) {
             return new Position(true, Optional.empty(), Optional.empty());
         }
         if (text.matches("\\d{1,18}")) {
             return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
         }
         // kcat's timestamp syntax: "s@" followed by milliseconds since the Unix epoch.
-        if (text.matches("s@\\d{1,14}")) {
+        if (text.matches("(?i)s@\\d{1,14}")) {
             return new Position(
                     false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2)))));
+        }
+        if (text.matches("\\d+(\\.\\.|-|:)\\d+|e@\\d+")) {
+            throw new IllegalArgumentException(
+                    "'%s' is not one position; 'mq consume' takes a range as in '--partition 0 --from 10 --to 20'"
+                            .formatted(text));
         }
         if (text.matches("-\\d+")) {
             throw new IllegalArgumentException(

@@ -19,7 +19,7 @@ public final class Units {
 
     private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,18}) ?(?:([kmgt])(b|ib?)?|b)?");
-    private static final Pattern DURATION_PATTERN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+    private static final Pattern DURATION_PATTERN = Pattern.compile("(?i)(\\d{1,9})(ms|s|m|h|d)");
 
     private Units() {}
 
@@ -59,7 +59,7 @@ public final class Units {
             throw new IllegalArgumentException(
                     "'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
         }
-        ChronoUnit unit = switch (span.group(2)) {
+        ChronoUnit unit = switch (span.group(2).toLowerCase(Locale.ROOT)) {
             case "ms" -> ChronoUnit.MILLIS;
             case "s" -> ChronoUnit.SECONDS;
             case "m" -> ChronoUnit.MINUTES;

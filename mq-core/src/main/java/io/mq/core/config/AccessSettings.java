@@ -2,7 +2,6 @@ package io.mq.core.config;
 
 import io.mq.core.access.SignIn;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -62,7 +61,6 @@ public final class AccessSettings {
     private AccessSettings() {}
 
     private static String oneOf(String text, String... names) {
-        Parsers.require(List.of(names).contains(text), "is not an allowed value");
-        return text.toUpperCase(Locale.ROOT).replace('-', '_');
+        return Parsers.word(text, names).toUpperCase(Locale.ROOT).replace('-', '_');
     }
 }

@@ -2,6 +2,7 @@ package io.mq.core.config;
 
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,7 +29,7 @@ public record ClusterSeeds(List<HostAndPort> addresses, Optional<HostAndPort> na
                 .map(String::strip)
                 .filter(part -> !part.isEmpty())
                 .toList();
-        if (parts.stream().noneMatch(part -> part.startsWith(DNS))) {
+        if (parts.stream().noneMatch(part -> part.toLowerCase(Locale.ROOT).startsWith(DNS))) {
             return of(parts.stream().map(ClusterSeeds::node).toList());
         }
         Parsers.require(

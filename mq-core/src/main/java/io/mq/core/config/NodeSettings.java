@@ -4,7 +4,6 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -108,7 +107,6 @@ public final class NodeSettings {
     }
 
     private static String logLevel(String text) {
-        Parsers.require(List.of("error", "warning", "info", "debug").contains(text), "is not an allowed value");
-        return text;
+        return Parsers.word(text, "error", "warning", "info", "debug");
     }
 }

@@ -39,6 +39,13 @@ final class Parsers {
         };
     }
 
+    /** Returns the text in lower case, if it is one of the words in any letter case. */
+    static String word(String text, String... words) {
+        String word = text.toLowerCase(Locale.ROOT);
+        require(List.of(words).contains(word), "is not an allowed value");
+        return word;
+    }
+
     /** Returns a parser for sizes such as {@code 1024}, {@code 64KiB}, {@code 8MiB} and {@code 1GiB}. */
     static Function<String, Long> bytes(long min, long max) {
         return text -> within(parseBytes(text), min, max);
@@ -46,7 +53,8 @@ final class Parsers {
 
     /** Like {@link #bytes}, but also parses {@value #UNLIMITED} as {@link Long#MAX_VALUE}. */
     static Function<String, Long> bytesOrUnlimited(long min) {
-        return text -> text.equals(UNLIMITED) ? Long.MAX_VALUE : within(parseBytes(text), min, Long.MAX_VALUE);
+        return text ->
+                text.equalsIgnoreCase(UNLIMITED) ? Long.MAX_VALUE : within(parseBytes(text), min, Long.MAX_VALUE);
     }
 
     private static long parseBytes(String text) {
@@ -67,7 +75,7 @@ final class Parsers {
 
     /** Like {@link #duration}, but also accepts {@value #FOREVER}. */
     static Function<String, Duration> durationOrForever(Duration min, Duration forever) {
-        return text -> text.equals(FOREVER) ? forever : parseDuration(text, min, forever);
+        return text -> text.equalsIgnoreCase(FOREVER) ? forever : parseDuration(text, min, forever);
     }
 
     private static Duration parseDuration(String text, Duration min, Duration max) {
@@ -77,8 +85,8 @@ final class Parsers {
     }
 
     static boolean trueOrFalse(String text) {
-        require(text.equals("true") || text.equals("false"), "is neither true nor false");
-        return text.equals("true");
+        require(text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"), "is neither true nor false");
+        return text.equalsIgnoreCase("true");
     }
 
     static Path path(String text) {

@@ -1,6 +1,5 @@
 package io.mq.core.config;
 
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -24,7 +23,6 @@ public enum TlsStage {
     }
 
     static TlsStage parse(String text) {
-        Parsers.require(List.of("accept", "dial", "require").contains(text), "is not an allowed value");
-        return valueOf(text.toUpperCase(Locale.ROOT));
+        return valueOf(Parsers.word(text, "accept", "dial", "require").toUpperCase(Locale.ROOT));
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,21 @@ class ParsersTest {
                 .as("'%s'", text)
                 .isThrownBy(() -> parser.apply(text))
                 .withMessageMatching("(is|has|needs) .+");
+    }
+
+    @Test
+    void settingsTakeKeywordsAndUnitsInAnyLetterCase() {
+        // Leaves out paths and names, whose case matters.
+        List<Setting<?>> keywords = Settings.all().stream()
+                .filter(setting -> !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr)"))
+                .toList();
+
+        assertThat(keywords)
+                .contains(NodeSettings.LOG_LEVEL, AccessSettings.OPEN_REFLECTION)
+                .allSatisfy(setting -> assertThat(
+                                (Object) setting.parse(setting.defaultText().toUpperCase(Locale.ROOT)))
+                        .as(setting.key())
+                        .isEqualTo(setting.parse(setting.defaultText())));
     }
 
     @ParameterizedTest

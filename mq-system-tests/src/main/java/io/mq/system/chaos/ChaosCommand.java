@@ -177,7 +177,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     public static void main(String[] args) {
-        CommandLine commandLine = new CommandLine(new ChaosCommand());
+        CommandLine commandLine = new CommandLine(new ChaosCommand()).setCaseInsensitiveEnumValuesAllowed(true);
         UsageMessageSpec usage = commandLine.getCommandSpec().usageMessage();
         usage.footer(Stream.concat(faultHelp(), Arrays.stream(usage.footer())).toArray(String[]::new));
         System.exit(commandLine.setUsageHelpWidth(HELP_WIDTH).execute(args));

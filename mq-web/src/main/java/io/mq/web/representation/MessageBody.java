@@ -79,6 +79,10 @@ public final class MessageBody implements BodySource {
         return PLACEHOLDER + (deferred.size() - 1);
     }
 
+    Encoding encoding() {
+        return encoding;
+    }
+
     public MessageBody appendJson(Object entity) {
         String json = JSON.toJson(entity);
         int from = 0;

@@ -9,6 +9,7 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
+import io.mq.web.request.WrongShapeAdvice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ public final class MessageJson {
      * @param durability the minimum durability that the response must confirm
      */
     @Schema(additionalProperties = Schema.False.class)
+    @WrongShapeAdvice("to publish a JSON document as it is, send it with Content-Type: application/octet-stream")
     public record PublishMessage(
             @Schema(ref = "Encoding") Encoding encoding,
 
@@ -180,6 +182,7 @@ public final class MessageJson {
             @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
+            @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers) {
 
         static FetchedMessage of(Fetched fetched, Fetched.Message message, MessageBody body) {
@@ -190,18 +193,27 @@ public final class MessageJson {
                     message.appendTime().toString(),
                     content.key(),
                     content.payload(),
+                    content.encoding(),
                     content.headers());
         }
     }
 
     /** The parts of a message that its producer supplied. */
     @Schema(requiredProperties = {"payload", "headers"})
-    public record Content(String key, String payload, Map<String, String> headers) {
+    public record Content(
+            String key,
+            String payload,
+            @Schema(ref = "Encoding") String encoding,
+            Map<String, String> headers) {
 
         static Content of(Record record, MessageBody body) {
             Map<String, String> headers = new LinkedHashMap<>();
             record.headers().forEach(header -> headers.put(header.name(), header.value()));
-            return new Content(record.key().map(body::encode).orElse(null), body.encode(record.payload()), headers);
+            return new Content(
+                    record.key().map(body::encode).orElse(null),
+                    body.encode(record.payload()),
+                    body.encoding().toString(),
+                    headers);
         }
     }
 }

@@ -99,6 +99,7 @@ public final class QueueJson {
             @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
+            @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers,
             Explained explanation,
             Content original) {
@@ -113,6 +114,7 @@ public final class QueueJson {
                     message.appendTime().toString(),
                     content.key(),
                     content.payload(),
+                    content.encoding(),
                     content.headers(),
                     Explained.of(listed.explanation()),
                     listed.original().map(record -> Content.of(record, body)).orElse(null));

@@ -80,7 +80,7 @@ public final class TopicJson {
 
         private static Optional<Duration> span(String name, String given) {
             return Optional.ofNullable(given)
-                    .map(text -> text.equals(FOREVER) ? Duration.ZERO : Field.duration(name, text));
+                    .map(text -> text.equalsIgnoreCase(FOREVER) ? Duration.ZERO : Field.duration(name, text));
         }
 
         /** Parses a local retention. Unlike in the other settings, zero does not mean "forever". */
@@ -88,7 +88,7 @@ public final class TopicJson {
             if (text.equals("0")) {
                 return Duration.ZERO;
             }
-            return text.equals("off") || text.equals(FOREVER)
+            return text.equalsIgnoreCase("off") || text.equalsIgnoreCase(FOREVER)
                     ? TopicConfig.FOREVER
                     : Field.duration("config.localRetention", text);
         }

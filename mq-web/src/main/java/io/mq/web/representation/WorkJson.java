@@ -87,6 +87,7 @@ public final class WorkJson {
             @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
+            @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers) {
 
         static ReceivedMessage of(LeasedMessage leased, MessageBody body) {
@@ -101,6 +102,7 @@ public final class WorkJson {
                     message.appendTime().toString(),
                     content.key(),
                     content.payload(),
+                    content.encoding(),
                     content.headers());
         }
     }

@@ -210,7 +210,7 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
 
     private Object constant(String text) {
         return Arrays.stream(type.getEnumConstants())
-                .filter(constant -> constant.toString().equals(text))
+                .filter(constant -> constant.toString().equalsIgnoreCase(text))
                 .findFirst()
                 .orElseThrow(() -> invalid(
                         name,

@@ -64,7 +64,10 @@ public class JsonBody implements MessageBodyReader<Record> {
         try (JsonParser parser = PARSERS.createParser(new StringReader(text))) {
             Event first = parser.next();
             if (first != Event.START_OBJECT) {
-                throw Field.invalid("body", "must be a JSON object, found " + describe(first));
+                throw Field.invalid(
+                        "body",
+                        "must be a JSON object, found " + describe(first)
+                                + Members.of(type).advice());
             }
             T record = object(parser, Members.of(type), "");
             // This throws if anything but white space follows the object.
@@ -95,7 +98,7 @@ public class JsonBody implements MessageBodyReader<Record> {
             Event first = parser.next();
             values[member] = field.type() == List.class && first != Event.VALUE_NULL
                     ? list(parser, first, field.name(), members.elementType(member))
-                    : value(parser, first, field);
+                    : value(parser, first, field, members.advice());
         }
         for (int member = 0; member < values.length; member++) {
             if (values[member] == null) {
@@ -106,7 +109,7 @@ public class JsonBody implements MessageBodyReader<Record> {
     }
 
     /** Parses one value. Returns null for a JSON null, which counts as omitted, as in protobuf's JSON mapping. */
-    private static Object value(JsonParser parser, Event event, Field field) {
+    private static Object value(JsonParser parser, Event event, Field field, String advice) {
         if (event == Event.VALUE_NULL) {
             return null;
         }
@@ -123,7 +126,8 @@ public class JsonBody implements MessageBodyReader<Record> {
             case VALUE_NUMBER -> field.read(Form.NUMBER, parser.getString());
             case VALUE_TRUE -> field.read(Form.BOOLEAN, "true");
             case VALUE_FALSE -> field.read(Form.BOOLEAN, "false");
-            default -> throw Field.invalid(field.name(), "must be a single JSON value, found " + describe(event));
+            default ->
+                throw Field.invalid(field.name(), "must be a single JSON value, found " + describe(event) + advice);
         };
     }
 
@@ -148,7 +152,7 @@ public class JsonBody implements MessageBodyReader<Record> {
 
     private static Object element(JsonParser parser, Event event, String name, Class<?> type) {
         Field field = new Field(name, type, true, Optional.empty());
-        Object value = value(parser, event, field);
+        Object value = value(parser, event, field, "");
         return value == null ? field.absent() : value;
     }
 
@@ -158,7 +162,7 @@ public class JsonBody implements MessageBodyReader<Record> {
             requireBelowEntryLimit(name, texts.size());
             String key = text(parser, name);
             Field field = new Field(name + "." + key, String.class, true, Optional.empty());
-            Object value = value(parser, parser.next(), field);
+            Object value = value(parser, parser.next(), field, "");
             if (texts.put(key, value == null ? (String) field.absent() : (String) value) != null) {
                 throw Field.invalid(field.name(), "is specified more than once");
             }

@@ -29,8 +29,11 @@ final class Members<T extends Record> {
     private final List<String> allNames;
 
     private final Constructor<T> constructor;
+    private final String advice;
 
     private Members(Class<T> type) {
+        WrongShapeAdvice declared = type.getAnnotation(WrongShapeAdvice.class);
+        advice = declared == null ? "" : "; " + declared.value();
         RecordComponent[] components = type.getRecordComponents();
         fields = Arrays.stream(components)
                 .map(component ->
@@ -67,6 +70,11 @@ final class Members<T extends Record> {
         return (Class<?>) list.getActualTypeArguments()[0];
     }
 
+    /** Returns the record's {@link WrongShapeAdvice} as the end of an error message, or an empty string. */
+    String advice() {
+        return advice;
+    }
+
     int count() {
         return fields.size();
     }
@@ -79,7 +87,7 @@ final class Members<T extends Record> {
     int find(String path, String name) {
         int member = names.indexOf(Names.declared(name));
         if (member < 0) {
-            throw Names.unknown(path, name, names, allNames);
+            throw Names.unknown(path, name, names, allNames, advice());
         }
         return member;
     }

@@ -20,6 +20,9 @@ final class Names {
     /** Error messages truncate an unknown name to this length. */
     private static final int CHARS_MAX = 100;
 
+    /** A name that needs more edits than this to become a known name is not a typing mistake. */
+    private static final int TYPO_EDITS_MAX = 2;
+
     private Names() {}
 
     /** Converts snake case to camel case, and returns any other name unchanged. */
@@ -39,12 +42,19 @@ final class Names {
      */
     static BrokerException unknown(
             String parent, String unknown, Collection<String> known, Collection<String> suggested) {
+        return unknown(parent, unknown, known, suggested, "");
+    }
+
+    /** @param advice if not empty, replaces the closest match unless the name looks like a typing mistake */
+    static BrokerException unknown(
+            String parent, String unknown, Collection<String> known, Collection<String> suggested, String advice) {
         String name = truncated(unknown);
         String nearest = NearestName.find(name, suggested, Integer.MAX_VALUE).orElseThrow();
+        boolean isTypo = NearestName.find(name, suggested, TYPO_EDITS_MAX).isPresent();
+        String nextStep = isTypo || advice.isEmpty() ? "; the closest match is " + parent + nearest : advice;
         return BrokerException.of(
                 Reason.INVALID_FIELD,
-                "%s is not known here; the closest match is %s; valid names: %s"
-                        .formatted(parent + name, parent + nearest, String.join(", ", known)),
+                "%s is not known here%s; valid names: %s".formatted(parent + name, nextStep, String.join(", ", known)),
                 Map.of("field", parent + name, "nearest", parent + nearest));
     }
 

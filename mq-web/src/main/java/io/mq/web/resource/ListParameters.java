@@ -58,8 +58,11 @@ public class ListParameters {
      * @param metrics maps each value of the {@code sort} parameter to the function that extracts its numeric sort key
      */
     <T> Page<T> page(List<T> rows, Function<T, String> nameOf, Map<String, ToDoubleFunction<T>> metrics) {
-        Optional<ToDoubleFunction<T>> metric = Optional.ofNullable(metrics.get(sort));
-        if (metric.isEmpty() && !sort.isEmpty() && !sort.equals(BY_NAME)) {
+        Optional<ToDoubleFunction<T>> metric = metrics.keySet().stream()
+                .filter(sort::equalsIgnoreCase)
+                .findAny()
+                .map(metrics::get);
+        if (metric.isEmpty() && !sort.isEmpty() && !sort.equalsIgnoreCase(BY_NAME)) {
             throw Field.invalid(
                     "sort",
                     "must be one of %s, %s, found %s"
