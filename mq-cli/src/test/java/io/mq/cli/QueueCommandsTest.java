@@ -46,6 +46,36 @@ class QueueCommandsTest extends WithRecordingNode {
         mq.run("group " + verb + " g t -m 0:1,0:1").ok();
     }
 
+    @ParameterizedTest
+    @CsvSource({"redrive, --reason, 0", "discard, --reason, 0", "redrive, --search, 1", "discard, --pattern, 1"})
+    void selectionWithoutMatchesSuggestsAQuotedDryRun(String verb, String option, int exitStatus) {
+        responder = request -> request.contains("near=pay")
+                ? "{\"patterns\": [{\"count\": 90, \"pattern\": \"can't pay $<*>\"}]}"
+                : "{\"changed\": 0, \"matched\": 0, \"state\": \"running\", \"remaining\": 7}";
+
+        TestShell.Result result = mq.run("dead-letters %s g t %s pay".formatted(verb, option));
+
+        assertThat(result.status()).isEqualTo(exitStatus);
+        assertThat(result.errors())
+                .contains("No matching messages", verb + " --dry-run g t --pattern='can'\\''t pay $<*>'");
+        assertThat(requests).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"redrive", "discard"})
+    void dryRunOnlyCounts(String verb) {
+        responder = request -> "{\"changed\": 3, \"matched\": 3}";
+
+        assertThat(mq.run("dead-letters " + verb + " g t --search pay --dry-run")
+                        .errors())
+                .contains("Would " + verb + " 3 messages");
+        assertThat(requests)
+                .filteredOn(request -> request.startsWith("POST"))
+                .singleElement()
+                .asString()
+                .contains("\"dryRun\":true", "\"search\":\"pay\"");
+    }
+
     @Test
     void editAcceptsHeaderRemovalAsOnlyChange() {
         responder = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";

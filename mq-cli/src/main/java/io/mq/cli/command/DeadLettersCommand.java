@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +31,7 @@ public record DeadLettersCommand(CliInvocation call) {
 
     private static final Duration REDRIVE_CHECK = Duration.ofMillis(250);
 
-    private static final String CAUSES = "rejected|attempts_exhausted|lease_expired";
+    private static final String SELECTORS = "--message, --cause/--reason/--pattern/--search and --all";
 
     static final class Match {
 
@@ -41,21 +41,11 @@ public record DeadLettersCommand(CliInvocation call) {
                 description = "Select messages in this state. Default: dead.")
         private String state;
 
-        @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
-        private String cause;
-
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Select messages with exactly this reason.")
-        private String reason;
-
-        @Option(names = "--search", paramLabel = "TEXT", description = "Select messages that contain this text.")
-        private String search;
+        @Mixin
+        private final FailureOptions filter = new FailureOptions();
 
         Route messagesOf(Route queue) {
-            return queue.below("messages")
-                    .with("state", state)
-                    .with("cause", cause)
-                    .with("reason", reason)
-                    .with("search", search);
+            return filter.addTo(queue.below("messages").with("state", state));
         }
     }
 
@@ -68,32 +58,31 @@ public record DeadLettersCommand(CliInvocation call) {
                 description = "Select this message. Repeatable.")
         private List<PartitionAndOffset> places;
 
-        @Option(names = "--cause", paramLabel = CAUSES, description = "Select messages with this failure cause.")
-        private String cause;
-
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Select messages with exactly this reason.")
-        private String reason;
+        @Mixin
+        private final FailureOptions filter = new FailureOptions();
 
         @Option(names = "--all", description = "Select all messages.")
         private boolean isAll;
 
+        @Option(names = "--dry-run", description = "Count the selected messages, and change nothing.")
+        private boolean isDryRun;
+
         long selectorCount() {
-            return Stream.of(places != null, cause != null || reason != null, isAll)
+            return Stream.of(places != null, filter.isGiven(), isAll)
                     .filter(isGiven -> isGiven)
                     .count();
         }
 
         Json toJson() {
-            OptionValues.require(selectorCount() <= 1, "specify only one of --message, --cause/--reason and --all");
-            return Json.of(
+            OptionValues.require(selectorCount() <= 1, "specify only one of " + SELECTORS);
+            return filter.toJson()
+                    .with(
                             "messages",
                             places == null
                                     ? null
                                     : places.stream()
                                             .map(PartitionAndOffset::toJson)
-                                            .toList())
-                    .with("cause", cause)
-                    .with("reason", reason);
+                                            .toList());
         }
     }
 
@@ -113,9 +102,7 @@ public record DeadLettersCommand(CliInvocation call) {
                     Long count) {
         if (group == null) {
             OptionValues.require(
-                    Stream.of(match.state, match.cause, match.reason, match.search)
-                            .allMatch(Objects::isNull),
-                    "specify a group to filter its messages");
+                    match.state == null && !match.filter.isGiven(), "specify a group to filter its messages");
             call.list(
                     "queues",
                     call.rest().list(Route.of("dead-letters"), "queues"),
@@ -146,6 +133,9 @@ public record DeadLettersCommand(CliInvocation call) {
                 "reason",
                 "key",
                 "payload");
+        if (rows.isEmpty() && !call.isJson()) {
+            new MatchReport(call, group, topic, match.state, match.filter).suggest("list");
+        }
         if (hasMore) {
             call.shell().out().flush();
             call.shell().printStatus("There may be more: raise --count, or use 'mq dead-letters export'.");
@@ -161,23 +151,40 @@ public record DeadLettersCommand(CliInvocation call) {
                 .with("reason", why.find("reason").orElse(null));
     }
 
-    @Command(name = "reasons", description = "Count a group's dead letters by cause and reason.")
-    void reasons(@Mixin QueueOptions queue) {
-        Json counted = call.rest().get(queue.route(call).below("reasons"));
-        call.show(
-                counted,
-                report -> report.table(counted.objects("reasons"), "count", "cause", "lastAt", "reason")
-                        .fields(counted, "total"));
+    @Command(name = "reasons", description = "Count a group's dead letters by reason, with ids and numbers masked.")
+    void reasons(
+            @Mixin QueueOptions queue,
+            @Mixin FailureOptions filter,
+            @Option(
+                            names = "--state",
+                            paramLabel = "dead|parked",
+                            description = "Count messages in this state. Default: dead.")
+                    String state,
+            @Option(names = "--exact", description = "Do not mask ids and numbers.") boolean isExact) {
+        Json counted =
+                call.rest().get(filter.addTo(queue.route(call).below("reasons").with("state", state)));
+        call.show(counted, report -> {
+            // Older nodes report no patterns.
+            if (isExact || !counted.has("patterns")) {
+                report.table(counted.objects("reasons"), "count", "cause", "lastAt", "reason");
+            } else {
+                report.table(counted.objects("patterns"), "count", "cause", "lastAt", "pattern", "example");
+            }
+            report.fields(counted, "total");
+        });
     }
 
     @Command(name = "export", description = "Print dead letters as JSON lines, which 'mq publish --json' accepts.")
     void export(@Mixin QueueOptions queue, @Mixin Match match) {
-        call.rest()
-                .forEach(
-                        match.messagesOf(queue.route(call)),
-                        "messages",
-                        Long.MAX_VALUE,
-                        deadLetter -> call.shell().out().json(explained(queue.topic(), deadLetter, true)));
+        AtomicBoolean isEmpty = new AtomicBoolean(true);
+        call.rest().forEach(match.messagesOf(queue.route(call)), "messages", Long.MAX_VALUE, deadLetter -> {
+            isEmpty.set(false);
+            call.shell().out().json(explained(queue.topic(), deadLetter, true));
+        });
+        if (isEmpty.get() && match.filter.isGiven()) {
+            call.shell().printStatus("No matching messages.");
+            new MatchReport(call, queue.group(), queue.topic(), match.state, match.filter).suggest("export");
+        }
     }
 
     @Command(name = "edit", description = "Change a message's payload or headers, for this group only.")
@@ -218,6 +225,11 @@ public record DeadLettersCommand(CliInvocation call) {
             @Mixin QueueOptions queue,
             @Mixin Selection selection,
             @Option(
+                            names = "--state",
+                            paramLabel = "dead|parked",
+                            description = "Select messages in this state. Default with a filter: dead.")
+                    String state,
+            @Option(
                             names = "--per-second",
                             paramLabel = "N",
                             description = "Maximum messages per second across all partitions. Default: 1000.")
@@ -229,11 +241,25 @@ public record DeadLettersCommand(CliInvocation call) {
                     String action,
             @Option(names = "--no-wait", description = "Return immediately while the redrive continues on the node.")
                     boolean isDetached) {
-        Json request = selection.toJson().with("perSecond", perSecond).with("action", action);
+        Json request = selection
+                .toJson()
+                .with("perSecond", perSecond)
+                .with("action", action)
+                .with("state", state)
+                .with("dryRun", selection.isDryRun ? true : null);
         Route route = queue.route(call).below("redrive");
         Json begun = call.rest().send("POST", route, request);
-        Json job = isDetached || action != null ? begun : awaitEnd(route, begun);
-        call.show(job, report -> report.table(List.of(job), "state", "redriven", "remaining"));
+        MatchReport matches = new MatchReport(call, queue.group(), queue.topic(), state, selection.filter);
+        long matched =
+                begun.has("matched") ? begun.number("matched") : begun.number("redriven") + begun.number("remaining");
+        if (matched == 0 && (action == null || begun.has("matched"))) {
+            matches.showNothingToChange("redrive", begun);
+        } else if (selection.isDryRun) {
+            matches.showDryRun("redrive", matched, begun);
+        } else {
+            Json job = isDetached || action != null ? begun : awaitEnd(route, begun);
+            call.show(job, report -> report.table(List.of(job), "state", "redriven", "remaining"));
+        }
     }
 
     private Json awaitEnd(Route route, Json begun) {
@@ -265,17 +291,23 @@ public record DeadLettersCommand(CliInvocation call) {
                             defaultValue = "dead",
                             description = "Select messages in this state. Default: dead.")
                     String state) {
-        OptionValues.require(
-                selection.selectorCount() == 1,
-                "select messages with exactly one of --message, --cause/--reason and --all");
+        OptionValues.require(selection.selectorCount() == 1, "select messages with exactly one of " + SELECTORS);
         Route route = queue.route(call);
         Json request = selection.toJson().with("state", state);
-        long count = call.rest()
-                .send("POST", route.below("discard"), request.with("dryRun", true))
-                .number("changed");
+        Json counted = call.rest().send("POST", route.below("discard"), request.with("dryRun", true));
+        long count = counted.number("changed");
         if (selection.places != null && count < Set.copyOf(selection.places).size()) {
             throw ExitException.failed(
                     describeStateMismatch(route, selection.places, state) + "; nothing was discarded");
+        }
+        MatchReport matches = new MatchReport(call, queue.group(), queue.topic(), state, selection.filter);
+        if (count == 0 && selection.filter.isGiven()) {
+            matches.showNothingToChange("discard", counted);
+            return;
+        }
+        if (selection.isDryRun) {
+            matches.showDryRun("discard", count, counted);
+            return;
         }
         call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
         // Send the message count that the user confirmed. The node then rejects the request if the number of matching
