@@ -42,6 +42,9 @@ export const time = orDash(instant => {
   return `${padded(date.getFullYear(), 4)}-${padded(date.getMonth() + 1)}-${padded(date.getDate())} ${clock(date)}`;
 });
 
+/** The milliseconds, to append to `clock` or `time`. */
+export const millis = instant => `.${padded(new Date(instant).getMilliseconds(), 3)}`;
+
 /** Reads `15m` as that long ago, and a time without a zone as one of the browser's. Returns ISO 8601. */
 export function readTime(text) {
   const [, amount, unit] = /^-?(\d+) ?([dhms])(?: ago)?$/.exec(text.trim()) ?? [];

@@ -2,10 +2,11 @@
 
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { setQuery } from '../../frame/router.js';
-import { bytes, time, visible } from '../../ui/format.js';
+import { bytes, millis, time, visible } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Facts, Icon, Text } from '../../ui/parts.js';
+import { Facts, Icon, Notice, Text } from '../../ui/parts.js';
 import { CopyButton } from '../../ui/takeaway.js';
+import { tryDecode, useProtobuf } from '../protobuf/choice.js';
 import { bytesOf, hexDump, previewOf, SHOWN_BYTES_MAX, sizeOf, textOf } from './bytes.js';
 import { highlighted, isJson } from './json.js';
 import { traceIdOf } from './trace.js';
@@ -31,23 +32,23 @@ export function Panel({ place, children }) {
 const code = text => html`<code><${Text} value=${text} charsMax=${SHOWN_BYTES_MAX} /></code>`;
 
 /** `facts` are shown with the message's own. */
-export function Content({ message, facts }) {
+export function Content({ topic, message, facts }) {
   const { timestamp, key, headers } = message;
   const traceId = traceIdOf(message);
   const named = Object.entries(headers).map(([name, value]) => [name, code(value)]);
   return html`
     <${Facts} of=${{
-      Time: timestamp && html`<time title=${timestamp}>${time(timestamp)}</time>`,
+      Time: timestamp && html`<time title=${timestamp}>${time(timestamp)}${millis(timestamp)}</time>`,
       Key: key && code(previewOf(key, SHOWN_BYTES_MAX)),
       'Trace id': traceId && html`${code(traceId)} <${CopyButton} text=${traceId}>Copy id<//>`,
       ...facts,
     }} />
     ${named.length > 0 && html`<h3>Headers</h3><${Facts} of=${Object.fromEntries(named)} />`}
-    <${Payload} key=${message.payload} message=${message} />`;
+    <${Payload} key=${message.payload} topic=${topic} message=${message} />`;
 }
 
 /** `views` has the ways to show a payload by their names, the best one first. */
-function read(message) {
+function read(message, protobuf) {
   const size = sizeOf(message);
   const content = bytesOf(message.payload, SHOWN_BYTES_MAX);
   const isCut = content.length < size;
@@ -55,14 +56,20 @@ function read(message) {
   const asText = ['Text', () => visible(text ?? new TextDecoder().decode(content), Infinity)];
   const asHex = ['Hex', () => hexDump(content)];
   const asJson = isJson(text) ? [['JSON', () => highlighted(text)]] : [];
-  return { size, isCut, text, views: new Map(text === undefined ? [asHex, asText] : [...asJson, asText, asHex]) };
+  const { json, problem } = tryDecode(protobuf, content, isCut);
+  const asProtobuf = json ? [['Protobuf', () => highlighted(json)]] : [];
+  const views = new Map([...asProtobuf, ...(text === undefined ? [asHex, asText] : [...asJson, asText, asHex])]);
+  return { size, isCut, text, json, problem, views };
 }
 
-function Payload({ message }) {
-  const [{ size, isCut, text, views }] = useState(() => read(message));
+function Payload({ topic, message }) {
+  const protobuf = useProtobuf(topic);
+  const { size, isCut, text, json, problem, views } = useMemo(() => read(message, protobuf), [protobuf]);
   const names = [...views.keys()];
-  const [view, setView] = useState(names[0]);
-  const shown = useMemo(views.get(view), [view]);
+  const [chosen, setView] = useState();
+  const view = views.has(chosen) ? chosen : names[0];
+  const shown = useMemo(views.get(view), [view, views]);
+  const copied = view === 'Protobuf' ? json : text;
   return html`
     <div class="bar">
       <h3>Payload <small>${isCut && `the first ${bytes(SHOWN_BYTES_MAX)} of `}${bytes(size)}</small></h3>
@@ -71,8 +78,9 @@ function Payload({ message }) {
           ${names.map(name => html`
             <button class="small" aria-pressed=${name === view} onClick=${() => setView(name)}>${name}</button>`)}
         </div>
-        ${text && !isCut && html`<${CopyButton} text=${text}>Copy<//>`}
+        ${copied && !isCut && html`<${CopyButton} text=${copied}>Copy<//>`}
       </div>
     </div>
+    ${problem && html`<${Notice} text=${problem} />`}
     <pre class="payload" tabindex="0" role="group" aria-label="Payload">${shown}</pre>`;
 }

@@ -1,9 +1,12 @@
 import { linkWith } from '../../frame/router.js';
-import { bytes, clock, time } from '../../ui/format.js';
+import { bytes, clock, millis, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Text } from '../../ui/parts.js';
 import { Table } from '../../ui/table.js';
+import { useProtobuf } from '../protobuf/choice.js';
 import { previewOf, sizeOf } from './bytes.js';
+import { fieldColumns } from './columns.js';
+import { readingOf } from './fields.js';
 import { traceIdOf } from './trace.js';
 
 /** As addresses and the command line name a message. */
@@ -11,7 +14,8 @@ export const placeOf = ({ partition, offset }) => `${partition}:${offset}`;
 
 function timeOf({ timestamp }) {
   const isToday = new Date(timestamp).toDateString() === new Date().toDateString();
-  return html`<time datetime=${timestamp} title=${timestamp}>${(isToday ? clock : time)(timestamp)}</time>`;
+  const shown = (isToday ? clock : time)(timestamp) + millis(timestamp);
+  return html`<time datetime=${timestamp} title=${timestamp}>${shown}</time>`;
 }
 
 const opener = message => html`
@@ -23,8 +27,12 @@ const COLUMNS = [
   { label: 'Message', look: 'mono', cell: opener },
   { label: 'Time', look: 'minor muted', cell: timeOf },
   { label: 'Key', look: 'minor mono short', cell: ({ key }) => html`<${Text} value=${previewOf(key)} />` },
-  { label: 'Payload', look: 'mono rest', cell: ({ payload }) => html`<${Text} value=${previewOf(payload)} />` },
 ];
+
+function payloadColumn(protobuf) {
+  const preview = message => (protobuf && readingOf(message, protobuf).decoded) ?? previewOf(message.payload);
+  return { label: 'Payload', look: 'mono rest', cell: message => html`<${Text} value=${preview(message)} />` };
+}
 
 const SIZE = { label: 'Size', look: 'minor number muted', cell: message => bytes(sizeOf(message)) };
 
@@ -36,7 +44,16 @@ function shortTraceId(message) {
 const TRACE = { label: 'Trace id', look: 'minor mono muted', cell: shortTraceId };
 
 /** `first` and `last` are further columns; the last ones make room for the message that the address names. */
-export const MessageTable = ({ messages, query, first, last = [SIZE], empty }) => html`
-  <${Table} label="Messages" rows=${messages}
-      columns=${[first, ...COLUMNS, ...(query.message ? [] : [messages.some(traceIdOf) && TRACE, ...last])]}
-      rowKey=${placeOf} isCurrent=${message => placeOf(message) === query.message} empty=${empty} />`;
+export function MessageTable({ topic, messages, query, hasFields, first, last = [SIZE], empty }) {
+  const protobuf = useProtobuf(topic);
+  const columns = [
+    first,
+    ...COLUMNS,
+    ...(hasFields ? fieldColumns(messages, protobuf, query) : []),
+    payloadColumn(protobuf),
+    ...(query.message ? [] : [messages.some(traceIdOf) && TRACE, ...last]),
+  ];
+  return html`
+    <${Table} label="Messages" rows=${messages} columns=${columns}
+        rowKey=${placeOf} isCurrent=${message => placeOf(message) === query.message} empty=${empty} />`;
+}

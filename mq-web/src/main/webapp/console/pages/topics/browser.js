@@ -4,9 +4,11 @@ import { count, plural } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { PAGE_SIZE } from '../../ui/list.js';
 import { Card, Empty, Failure } from '../../ui/parts.js';
+import { ViewButtons } from '../messages/columns.js';
 import { MessageTable } from '../messages/table.js';
 import { BY_CONTENT, BY_PLACE, CriteriaForm, criteriaIn, parametersOf } from './criteria.js';
 import { WithMessage } from './message.js';
+import { explainMissing, stillMissing } from './missing.js';
 import { onPublished } from './publish.js';
 
 const FIELDS = [...BY_CONTENT, ...BY_PLACE];
@@ -31,7 +33,8 @@ function useSearch(topic, criteria) {
         const target = `${path`topics/${topic}/messages`}?${parameters}&max=${PAGE_SIZE}${next}`;
         const page = await api.get(target, { signal });
         const messages = [...found.messages, ...page.messages];
-        found = { ...page, parameters, messages, scanned: found.scanned + page.scanned };
+        const missing = stillMissing(found.missing, page);
+        found = { ...page, parameters, messages, missing, scanned: found.scanned + page.scanned };
       } while (found.cursor && found.messages.length < wanted);
     } catch (problem) {
       found.problem = signal.aborted ? undefined : problem;
@@ -59,14 +62,17 @@ export function Browser({ topic, may, query }) {
   const search = useSearch(topic.name, criteria);
   const { messages, scanned, remaining, isBusy, hasMore, problem } = search;
   const empty = Object.keys(criteria).length > 0
-    ? html`<${Empty} title="No message matches" />`
+    ? html`<${Empty} title="No message matches">${explainMissing(search.missing)}<//>`
     : html`<${Empty} title="No messages yet" command="mq publish ${topic.name} hello" />`;
   return html`
-    <${CriteriaForm} fields=${FIELDS} criteria=${criteria} submit="Find" onRepeat=${search.again} />
+    <${CriteriaForm} fields=${FIELDS} criteria=${criteria} submit="Find" onRepeat=${search.again}>
+      <${ViewButtons} topic=${topic.name} messages=${messages} query=${query} />
+    <//>
     <${Failure} problem=${problem} />
     <${WithMessage} topic=${topic.name} place=${query.message} may=${may}>
       <${Card}>
-        <${MessageTable} messages=${messages} query=${query} empty=${!isBusy && !hasMore && !problem && empty} />
+        <${MessageTable} topic=${topic.name} messages=${messages} query=${query} hasFields
+            empty=${!isBusy && !hasMore && !problem && empty} />
         <div class="bar">
           <span class="muted" role="status" aria-busy=${isBusy}>
             ${isBusy && 'Searching… '}${plural(messages.length, 'message')} found, ${count(scanned)} looked at

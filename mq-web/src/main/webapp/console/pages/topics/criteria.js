@@ -5,9 +5,7 @@ import { go, linkWith } from '../../frame/router.js';
 import { Field } from '../../ui/form.js';
 import { readTime } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-
-/** A row shows no more of a payload. */
-const PREVIEW_BYTES = 400;
+import { ROW_BYTES_MAX } from '../messages/fields.js';
 
 export const BY_CONTENT = [
   { name: 'key', label: 'Key' },
@@ -34,7 +32,7 @@ export function parametersOf({ header, since, until, ...rest }) {
     ...rest,
     ...(since && { since: readTime(since) }),
     ...(until && { until: readTime(until) }),
-    truncate: PREVIEW_BYTES,
+    truncate: ROW_BYTES_MAX,
   });
   if (header) {
     const [name, ...value] = header.split('=');

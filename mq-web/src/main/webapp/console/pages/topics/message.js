@@ -28,7 +28,9 @@ function Message({ topic, place, may }) {
   return html`
     <${Panel} place=${place}>
       <${Loaded} from=${offset ? polled : { data: { messages: [] } }}>${({ messages: [message] }) => (message
-        ? html`<${Content} message=${message} /><${Actions} topic=${topic} message=${message} may=${may} />`
+        ? html`
+          <${Content} topic=${topic} message=${message} />
+          <${Actions} topic=${topic} message=${message} may=${may} />`
         : html`<${Empty} title="There is no such message">It may have expired.<//>`)}
       <//>
     <//>`;

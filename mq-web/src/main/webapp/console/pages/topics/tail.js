@@ -4,9 +4,11 @@ import { link } from '../../frame/router.js';
 import { plural } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Card, Empty, Failure } from '../../ui/parts.js';
+import { ViewButtons } from '../messages/columns.js';
 import { MessageTable } from '../messages/table.js';
 import { BY_CONTENT, CriteriaForm, criteriaIn, parametersOf } from './criteria.js';
 import { WithMessage } from './message.js';
+import { explainMissing, stillMissing } from './missing.js';
 
 const SHOWN_MAX = 100;
 
@@ -40,10 +42,11 @@ function useTail(target, isPaused) {
     const page = await api.get(`${target}&max=${SHOWN_MAX}&${new URLSearchParams(position.current)}`, { signal });
     const jump = page.messages.length === SHOWN_MAX && page.remaining > BEHIND_MAX ? page.remaining : 0;
     position.current = { wait: '25s', ...(jump === 0 && { cursor: page.cursor }) };
-    setState(({ messages, passedOver, unsearched }) => ({
+    setState(({ messages, passedOver, unsearched, missing }) => ({
       messages: [...page.messages.toReversed(), ...messages].slice(0, SHOWN_MAX),
       passedOver: passedOver + jump,
       unsearched: page.unsearched ?? unsearched,
+      missing: stillMissing(missing, page),
       isLive: true,
     }));
   }
@@ -78,11 +81,13 @@ export function Tail({ topic, may, query }) {
   const criteria = criteriaIn(query, BY_CONTENT);
   const [isPaused, setPaused] = useState(false);
   const target = `${path`topics/${topic.name}/tail`}?${parametersOf(criteria)}`;
-  const { messages, passedOver, unsearched, isLive, problem } = useTail(target, useIsHidden() || isPaused);
-  const empty = html`<${Empty} title="Waiting for messages" command="mq publish ${topic.name} hello" />`;
+  const { messages, passedOver, unsearched, missing, isLive, problem } = useTail(target, useIsHidden() || isPaused);
+  const empty = html`
+    <${Empty} title="Waiting for messages" command="mq publish ${topic.name} hello">${explainMissing(missing)}<//>`;
   return html`
     <${CriteriaForm} fields=${BY_CONTENT} criteria=${criteria} submit="Follow">
       <button type="button" onClick=${() => setPaused(!isPaused)}>${isPaused ? 'Resume' : 'Pause'}</button>
+      <${ViewButtons} topic=${topic.name} messages=${messages} query=${query} />
     <//>
     <${Failure} problem=${problem} />
     <${WithMessage} topic=${topic.name} place=${query.message} may=${may}>
@@ -100,7 +105,7 @@ export function Tail({ topic, may, query }) {
             <span>The look back was cut short before ${plural(unsearched, 'older message')}.</span>
             <a href=${withQuery(link`topics/${topic.name}/messages`, criteria)}>Search all messages</a>
           </p>`}
-        <${MessageTable} messages=${messages} query=${query} empty=${empty} />
+        <${MessageTable} topic=${topic.name} messages=${messages} query=${query} hasFields empty=${empty} />
       <//>
     <//>`;
 }
