@@ -161,7 +161,7 @@ public final class GrpcServer implements Closeable {
                     .fallbackHandlerRegistry(
                             new Routing(broker, new LargePublishes(memory, loops).in(queue), forwarding))
                     .addTransportFilter(forwarding)
-                    .addTransportFilter(new ClientConnections(outboundFlows))
+                    .addTransportFilter(new ClientConnections(outboundFlows, sessions.clients()))
                     .intercept(auth)
                     .intercept(outboundFlows)
                     .intercept(new ClientAddress())

@@ -15,7 +15,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
 import io.mq.core.broker.metrics.ForwardingCounters;
 import io.mq.core.error.Reason;
-import io.mq.grpc.forward.Forwarding;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.Times;
 import io.mq.proto.AbortTransactionRequest;
 import io.mq.proto.AckMode;
@@ -346,7 +346,7 @@ class ForwardingTest {
     @Test
     void forwardedCallIsNotForwardedAgain() {
         Metadata headers = new Metadata();
-        headers.put(Forwarding.FORWARDED_BY, "n7");
+        headers.put(CallOrigin.FORWARDED_BY, "n7");
         assertThatCall(() -> follower.queue()
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .publish(Requests.message("t", "x").build()))

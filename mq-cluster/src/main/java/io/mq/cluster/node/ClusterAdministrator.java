@@ -2,6 +2,8 @@ package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.broker.client.ClientDescription;
+import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;
@@ -32,13 +34,16 @@ import java.util.stream.Collectors;
  *
  * <p>Thread-safe.
  */
-final class ClusterAdministrator implements ClusterOperations, Closeable {
+final class ClusterAdministrator implements ClusterOperations, ClientPeers, Closeable {
 
     private static final int THREADS = 4;
     private static final int WAITING_MAX = 100;
     private static final long STOP_SECONDS = 2;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Longer than {@link #TIMEOUT}, because a report of 10,000 connections takes megabytes. */
+    private static final Duration CLIENTS_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long to wait for a change to be committed through Raft. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(12);
@@ -70,6 +75,23 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
      * request and are omitted.
      */
     Map<String, NodeReport> reportsOfOthers() {
+        return askOthers(new NodeRequest.AskReport(), TIMEOUT, NodeReport::decode);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, List<ClientDescription>>> clientsOfOthers() {
+        return submit(() -> askOthers(new NodeRequest.AskClients(), CLIENTS_TIMEOUT, ClientDescription::decode));
+    }
+
+    @Override
+    public CompletableFuture<Void> disconnect(String nodeId, String id) {
+        return submit(() -> {
+            ask(nodeId, new NodeRequest.DisconnectClient(id), CLIENTS_TIMEOUT);
+            return null;
+        });
+    }
+
+    private <T> Map<String, T> askOthers(NodeRequest request, Duration timeout, NodePoll.Decoder<T> decoder) {
         Connection current = connection;
         if (current == null) {
             return Map.of();
@@ -78,8 +100,8 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         List<NodeInfo> others = current.peers.present().stream()
                 .filter(node -> !node.nodeId().equals(self))
                 .toList();
-        Map<String, NodeReport> reports = new HashMap<>();
-        NodePoll.of(current.peers, others, new NodeRequest.AskReport(), TIMEOUT, NodeReport::decode)
+        Map<String, T> reports = new HashMap<>();
+        NodePoll.of(current.peers, others, request, timeout, decoder)
                 .forEach((node, report) -> reports.put(node.nodeId(), report));
         return reports;
     }
@@ -253,7 +275,7 @@ final class ClusterAdministrator implements ClusterOperations, Closeable {
         });
     }
 
-    private CompletableFuture<ClusterDescription> submit(Callable<ClusterDescription> operation) {
+    private <T> CompletableFuture<T> submit(Callable<T> operation) {
         return ClusterThreads.call(
                 operations,
                 operation,

@@ -13,6 +13,8 @@ import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.NodeMembership;
+import io.mq.core.broker.client.ClientPeers;
+import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
@@ -87,6 +89,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private volatile List<ShardComponents> shardComponents = List.of();
 
     private volatile BrokerStatus status;
+    private volatile Optional<ClientRegistry> clients = Optional.empty();
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
     /** This field and the next three are null until they are set during startup. */
@@ -383,6 +386,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                     current == null ? "" : current.version(),
                     current == null ? 0 : current.usableDiskBytes(),
                     Optional.ofNullable(current).map(BrokerStatus::delivery),
+                    Optional.ofNullable(current).map(BrokerStatus::resources),
                     current == null ? problems() : current.health().problems(),
                     shardStates());
         }
@@ -390,6 +394,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
         @Override
         public NodeReport report() {
             return report.get();
+        }
+
+        @Override
+        public ClientRegistry clients() throws IOException {
+            return clients.orElseThrow(() -> new IOException("the node is starting"));
         }
 
         @Override
@@ -481,6 +490,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public Map<String, NodeReport> fetchPeerReports() {
         return administrator.reportsOfOthers();
+    }
+
+    @Override
+    public ClientPeers shareClients(ClientRegistry local) {
+        clients = Optional.of(local);
+        return administrator;
     }
 
     @Override

@@ -182,6 +182,23 @@ sealed interface NodeRequest {
         }
     }
 
+    /** Requests the node's client connections. The response is a list of {@code ClientDescription}. */
+    record AskClients() implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(15);
+        }
+    }
+
+    /** Closes one of the node's client connections. The response is empty. */
+    record DisconnectClient(String id) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(16);
+            out.writeUTF(id);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -207,6 +224,8 @@ sealed interface NodeRequest {
             case 12 -> new RaiseLevel(in.readUTF(), in.readInt());
             case 13 -> new AskReport();
             case 14 -> new AskChecksums(in.readUTF());
+            case 15 -> new AskClients();
+            case 16 -> new DisconnectClient(in.readUTF());
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

@@ -2,6 +2,8 @@ package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.broker.client.ClientDescription;
+import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.overview.NodeReport;
 import java.io.IOException;
@@ -35,6 +37,8 @@ final class NodeRequestHandler {
 
         NodeReport report();
 
+        ClientRegistry clients() throws IOException;
+
         /** Returns the nodes in this node's view. */
         List<NodeInfo> present();
 
@@ -59,6 +63,10 @@ final class NodeRequestHandler {
             return node.state().encoded();
         } else if (request instanceof NodeRequest.AskReport) {
             return node.report().encoded();
+        } else if (request instanceof NodeRequest.AskClients) {
+            return ClientDescription.encode(node.clients().report());
+        } else if (request instanceof NodeRequest.DisconnectClient client) {
+            node.clients().disconnect(client.id());
         } else if (request instanceof NodeRequest.AskChecksums ask) {
             return ChecksumMonitor.encode(
                     components(ask.shard()).data().state().checksum().samples());

@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Delivery;
+import io.mq.core.cluster.NodeResources;
 import io.mq.core.message.ModifiedUtf8;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param version the node's mq version
  * @param usableDiskBytes the disk space that is still available
  * @param delivery the node's delivery statistics; empty if its version is too old to send them
+ * @param resources the uptime and memory; likewise empty for an old version
  * @param problems descriptions of the node's problems, for the operator
  * @param shards the status of each of the node's replicas, by shard name
  */
@@ -24,6 +26,7 @@ record NodeState(
         String version,
         long usableDiskBytes,
         Optional<Delivery> delivery,
+        Optional<NodeResources> resources,
         List<String> problems,
         Map<String, ShardStatus> shards) {
 
@@ -47,6 +50,9 @@ record NodeState(
             if (delivery.isPresent()) {
                 out.writeInt(delivery.get().subscriptions());
                 out.writeLong(delivery.get().messagesPerSecond());
+                if (resources.isPresent()) {
+                    resources.get().writeTo(out);
+                }
             }
         });
     }
@@ -65,6 +71,8 @@ record NodeState(
         }
         Optional<Delivery> delivery =
                 in.available() == 0 ? Optional.empty() : Optional.of(new Delivery(in.readInt(), in.readLong()));
-        return new NodeState(version, usableDiskBytes, delivery, problems, shards);
+        Optional<NodeResources> resources =
+                in.available() == 0 ? Optional.empty() : Optional.of(NodeResources.read(in));
+        return new NodeState(version, usableDiskBytes, delivery, resources, problems, shards);
     }
 }

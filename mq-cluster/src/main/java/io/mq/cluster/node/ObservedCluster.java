@@ -138,6 +138,7 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                 "",
                 OptionalLong.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of("the node is unreachable"));
     }
 
@@ -151,6 +152,7 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                         "",
                         OptionalLong.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         List.of(NO_ANSWER))
                 : new Node(
                         info.addresses(),
@@ -159,6 +161,7 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                         state.version(),
                         OptionalLong.of(state.usableDiskBytes()),
                         state.delivery(),
+                        state.resources(),
                         problems(info, state));
     }
 

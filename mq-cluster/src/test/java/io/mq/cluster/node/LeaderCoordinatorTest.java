@@ -70,7 +70,8 @@ class LeaderCoordinatorTest {
                     ShardStatus shard =
                             new ShardStatus(false, 1, Optional.empty(), VOTERS, Set.of(), true, end, Map.of());
                     return CompletableFuture.completedFuture(
-                            new NodeState("1", 1, Optional.empty(), List.of(), Map.of("0", shard)).encoded());
+                            new NodeState("1", 1, Optional.empty(), Optional.empty(), List.of(), Map.of("0", shard))
+                                    .encoded());
                 }
                 asked.add(nodeId + " " + decoded);
                 return CompletableFuture.completedFuture(new byte[0]);

@@ -1,6 +1,7 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.backup.Snapshots;
+import io.mq.core.broker.client.Clients;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
@@ -68,6 +69,7 @@ public final class Broker implements Closeable {
     private final MessageFetcher reader;
     private final Searches searches;
     private final Sampler sampler;
+    private final Clients clients;
     private final Groups groups;
     private final Consumers consumers;
     private final Queues queues;
@@ -97,6 +99,7 @@ public final class Broker implements Closeable {
             MessageFetcher reader,
             Searches searches,
             Sampler sampler,
+            Clients clients,
             Groups groups,
             Consumers consumers,
             Queues queues,
@@ -121,6 +124,7 @@ public final class Broker implements Closeable {
         this.reader = reader;
         this.searches = searches;
         this.sampler = sampler;
+        this.clients = clients;
         this.groups = groups;
         this.consumers = consumers;
         this.queues = queues;
@@ -182,6 +186,10 @@ public final class Broker implements Closeable {
 
     public Sampler sampler() {
         return sampler;
+    }
+
+    public Clients clients() {
+        return clients;
     }
 
     public Groups groups() {

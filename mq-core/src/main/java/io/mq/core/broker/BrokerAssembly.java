@@ -1,8 +1,8 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.group.StallDetector;
-import io.mq.core.delivery.LagScanner;
 import io.mq.core.broker.backup.Snapshots;
+import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.client.Clients;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
 import io.mq.core.broker.encryption.BatchEncryptor;
@@ -17,6 +17,7 @@ import io.mq.core.broker.group.GroupSequencer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.PartitionAssigner;
+import io.mq.core.broker.group.StallDetector;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.metrics.CorruptionReports;
 import io.mq.core.broker.metrics.CountingListener;
@@ -55,6 +56,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FairExecutor;
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.SliceDecryptor;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.encryption.Keyring;
@@ -381,8 +383,10 @@ final class BrokerAssembly {
                 platform.random());
         topics.beforeDeletion(queues.maintenance()::prepareDeletion);
         LagScanner scanner = new LagScanner(shards.state(), delivery, threads.search());
-BrokerMaintenance.repeat(threads.sampler(), "scan for filtered messages", LagScanner.INTERVAL, () -> { var unused = scanner.advance(); });
-Groups groups = new Groups(
+        BrokerMaintenance.repeat(threads.sampler(), "scan for filtered messages", LagScanner.INTERVAL, () -> {
+            var unused = scanner.advance();
+        });
+        Groups groups = new Groups(
                 shards,
                 subscriptions,
                 delivery,
@@ -390,7 +394,16 @@ Groups groups = new Groups(
                 platform.clock(),
                 sequencer,
                 limiter,
-                configurer, queues, scanner, new StallDetector(shards, queues.dispatchers(), scanner, config.stallWarning(), platform.clock(), platform.nanoClock()));
+                configurer,
+                queues,
+                scanner,
+                new StallDetector(
+                        shards,
+                        queues.dispatchers(),
+                        scanner,
+                        config.stallWarning(),
+                        platform.clock(),
+                        platform.nanoClock()));
 
         BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
         TransactionOperations transactions = new TransactionOperations(
@@ -468,7 +481,9 @@ Groups groups = new Groups(
                 corruptionReports,
                 scrubber,
                 encryption,
-                membership);
+                membership,
+                memory,
+                platform.nanoClock());
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
         tiering.start(threads.maintenance(), diskSpace, corruptionReports::found);
         status.addProblemSource(tiering::problems);
@@ -500,6 +515,7 @@ Groups groups = new Groups(
                         threads.tail(),
                         config.tierCacheBytes()),
                 startSampler(status.nodeId(), gauges),
+                startClients(status.nodeId(), cluster),
                 groups,
                 new Consumers(
                         shards,
@@ -521,6 +537,13 @@ Groups groups = new Groups(
                 shards.catalog().leadership(),
                 cluster,
                 membership);
+    }
+
+    private Clients startClients(String nodeId, ClusterOperations cluster) {
+        ClientRegistry local = new ClientRegistry(nodeId, platform.clock(), platform.nanoClock());
+        BrokerMaintenance.repeat(
+                threads.sampler(), "sampling of clients", ClientRegistry.SAMPLE_INTERVAL, local::sample);
+        return new Clients(local, membership.map(node -> node.shareClients(local)), cluster, threads.search());
     }
 
     private Sampler startSampler(String nodeId, Gauges gauges) {

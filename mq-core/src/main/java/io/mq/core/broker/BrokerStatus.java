@@ -13,7 +13,9 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.cluster.NodeResources;
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.memory.MemoryBudget;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.Scrubber;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -53,6 +56,9 @@ public final class BrokerStatus {
     private final EncryptionMaintenance encryptionMaintenance;
     private final Optional<NodeMembership> membership;
 
+    private final MemoryBudget memory;
+    private final LongSupplier nanoClock;
+    private final long startNanos;
     private final String version = Version.current();
 
     private final List<Supplier<List<String>>> problemSources = new CopyOnWriteArrayList<>();
@@ -73,7 +79,9 @@ public final class BrokerStatus {
             CorruptionReports corruptionReports,
             Scrubber scrubber,
             EncryptionMaintenance encryption,
-            Optional<NodeMembership> membership) {
+            Optional<NodeMembership> membership,
+            MemoryBudget memory,
+            LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
         this.shards = shards;
@@ -85,6 +93,15 @@ public final class BrokerStatus {
         this.scrubber = scrubber;
         this.encryptionMaintenance = encryption;
         this.membership = membership;
+        this.memory = memory;
+        this.nanoClock = nanoClock;
+        this.startNanos = nanoClock.getAsLong();
+    }
+
+    public NodeResources resources() {
+        return new NodeResources(
+                Duration.ofNanos(nanoClock.getAsLong() - startNanos),
+                memory.accounts().stream().map(NodeResources.ShareUsage::of).toList());
     }
 
     void markClosing() {
@@ -171,6 +188,7 @@ public final class BrokerStatus {
                 version,
                 OptionalLong.of(usableDiskBytes()),
                 Optional.of(delivery()),
+                Optional.of(resources()),
                 health().problems());
     }
 

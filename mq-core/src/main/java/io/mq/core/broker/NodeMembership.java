@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.client.ClientPeers;
+import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
@@ -66,6 +68,9 @@ public interface NodeMembership {
      * omitted from the result.
      */
     Map<String, NodeReport> fetchPeerReports();
+
+    /** Lets other nodes reach this node's client connections, and returns the access to theirs. Called once. */
+    ClientPeers shareClients(ClientRegistry local);
 
     /** Returns this node's view of which node leads the given shard. */
     Leadership leadership(int shard);

@@ -32,6 +32,7 @@ public record ClusterDescription(
      * @param version the node's mq version; empty if the node did not respond
      * @param usableDiskBytes the node's free disk space; empty if the node did not respond
      * @param delivery the node's delivery statistics; empty if the node did not respond or runs an older version
+     * @param resources empty in the same cases as {@code delivery}
      * @param problems descriptions of the node's current problems, for the operator
      */
     public record Node(
@@ -41,6 +42,7 @@ public record ClusterDescription(
             String version,
             OptionalLong usableDiskBytes,
             Optional<Delivery> delivery,
+            Optional<NodeResources> resources,
             List<String> problems) {
 
         public String nodeId() {

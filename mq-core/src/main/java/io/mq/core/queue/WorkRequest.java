@@ -69,7 +69,7 @@ public record WorkRequest(
                 permissionCheck);
     }
 
-    String name() {
+    public String name() {
         return consumerId.isEmpty() ? client : consumerId;
     }
 }

@@ -122,6 +122,7 @@ public final class QueueSession {
         Runnable check = () -> requireConsumer(request.topic(), request.group());
         CompletableFuture<LeasedBatch> received = session.whileAllowed(
                 check, () -> broker.queues().receive(guarded(request, check), messagesMax, wait), LeasedBatch::release);
+        session.clientCall().ifPresent(client -> client.reads(request.topic(), request.group()));
         var unused = received.thenAccept(leasedBatch -> session.consumed(leasedBatch.count(), leasedBatch.bytes()));
         return received;
     }
@@ -129,6 +130,10 @@ public final class QueueSession {
     public CompletableFuture<Membership> join(WorkRequest request, OptionalInt prefetch, Worker worker) {
         Runnable check = () -> requireConsumer(request.topic(), request.group());
         check.run();
+        session.clientCall().ifPresent(client -> {
+            client.subscribes(request.topic(), request.group());
+            client.joins(request.group(), request.name(), request.client());
+        });
         return broker.queues().join(guarded(request, check), prefetch, worker);
     }
 

@@ -6,6 +6,8 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.client.ClientCall;
+import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.fetch.FetchedBatches;
 import io.mq.core.broker.group.GroupDescription;
@@ -66,12 +68,45 @@ public final class Session {
     /** Null for an anonymous caller. */
     private final Account account;
 
+    /** Null if the call is not attributed to a client. */
+    private final ClientCall clientCall;
+
     Session(Sessions sessions, Broker broker, Authorizer authorizer, AuditTrail trail, Account account) {
+        this(sessions, broker, authorizer, trail, account, null);
+    }
+
+    private Session(
+            Sessions sessions,
+            Broker broker,
+            Authorizer authorizer,
+            AuditTrail trail,
+            Account account,
+            ClientCall clientCall) {
         this.sessions = sessions;
         this.broker = broker;
         this.authorizer = authorizer;
         this.trail = trail;
         this.account = account;
+        this.clientCall = clientCall;
+    }
+
+    /** Returns a session for one call, whose messages count as that client's. */
+    public Session of(ClientInfo client) {
+        return new Session(
+                sessions, broker, authorizer, trail, account, sessions.clients().call(client, userName()));
+    }
+
+    Session with(Authorizer other) {
+        return new Session(sessions, broker, other, trail, account, clientCall);
+    }
+
+    public Optional<ClientCall> clientCall() {
+        return Optional.ofNullable(clientCall);
+    }
+
+    /** Returns an empty string for an anonymous caller. */
+    public String userName() {
+        return account == null ? "" : account.user();
     }
 
     AuditTrail trail() {
@@ -100,7 +135,11 @@ public final class Session {
 
     /** Runs a read that fails if the caller lacks or loses the permission to consume the topic. */
     <T> CompletableFuture<T> read(String topic, Supplier<CompletableFuture<T>> call) {
-        return whileAllowed(() -> authorizer.require(Operation.CONSUME, Kind.TOPIC, topic), call, unread -> {});
+        Supplier<CompletableFuture<T>> attributed = () -> {
+            clientCall().ifPresent(client -> client.reads(topic, ""));
+            return call.get();
+        };
+        return whileAllowed(() -> authorizer.require(Operation.CONSUME, Kind.TOPIC, topic), attributed, unread -> {});
     }
 
     private <T> CompletableFuture<T> change(
@@ -168,6 +207,10 @@ public final class Session {
 
     public ConnectionSession connections() {
         return new ConnectionSession(this, broker, sessions.createdTopics());
+    }
+
+    public ClientsSession clients() {
+        return new ClientsSession(this, broker.clients());
     }
 
     public WatchSession watch() {
@@ -258,12 +301,30 @@ public final class Session {
 
     /** Counts messages that were sent to the caller against the consume quota. */
     public void consumed(int messages, long bytes) {
+        if (clientCall != null) {
+            clientCall.consumed(messages, bytes);
+        }
+        chargeConsumeQuota(messages, bytes);
+    }
+
+    /** Like {@link #consumed(int, long)}, for a stream that may have several topics. */
+    public void consumed(String topic, int messages, long bytes) {
+        if (clientCall != null) {
+            clientCall.consumed(topic, messages, bytes);
+        }
+        chargeConsumeQuota(messages, bytes);
+    }
+
+    private void chargeConsumeQuota(int messages, long bytes) {
         if (account != null) {
             account.consumed().add(messages, bytes, authorizer.quota());
         }
     }
 
-    void published(int messages, long bytes) {
+    void published(String topic, int messages, long bytes) {
+        if (clientCall != null) {
+            clientCall.published(topic, messages, bytes);
+        }
         if (account != null) {
             account.published().add(messages, bytes, authorizer.quota());
         }
@@ -289,7 +350,10 @@ public final class Session {
             authorizer.require(Operation.PUBLISH, Kind.TOPIC, request.topic());
         }
         requirePublishQuota();
-        published(1, request.record().sizeInBytes());
+        published(
+                request.isDeadLetter() ? request.topic() + Names.DEAD_LETTER_SUFFIX : request.topic(),
+                1,
+                request.record().sizeInBytes());
         return broker.publisher().publish(request);
     }
 
@@ -322,7 +386,7 @@ public final class Session {
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
         authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        published(batch.count(), batch.sizeInBytes());
+        published(topic, batch.count(), batch.sizeInBytes());
         return broker.batchPublisher().publish(topic, partition, batch, durability, due);
     }
 
@@ -338,6 +402,7 @@ public final class Session {
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
         requireNewConsumer(request);
+        clientCall().ifPresent(client -> client.joins(request.group(), request.consumerId(), request.client()));
         Subscription subscription = broker.consumers().subscribe(request, subscriber);
         subscription.checkBeforeSending(() -> requireConsumer(request));
         return subscription;
@@ -359,6 +424,7 @@ public final class Session {
         requireConsumer(request);
         broker.connections().ownership().requireConsumer(request.topic(), request.group(), request.consumerId());
         groupAccess().requireFilterCovers(request.group(), request.topic());
+        clientCall().ifPresent(client -> client.subscribes(request.topic(), request.group()));
     }
 
     private void requireConsumer(SubscribeRequest request) {
@@ -370,7 +436,7 @@ public final class Session {
 
     /** Generates an id for a consumer that did not supply one. */
     public String newConsumerId() {
-        return broker.consumers().newId();
+        return broker.consumers().newId(clientCall().map(ClientCall::label).orElse(""));
     }
 
     /** Returns the detector of stuck consumers, which must be notified when a consumer disconnects. */
@@ -501,7 +567,7 @@ public final class Session {
     /** Describes a group, omitting the topics that are hidden from the caller. */
     public GroupDescription describeGroup(String group) {
         authorizer.requireVisible(Kind.GROUP, group);
-        return visiblePartOf(group);
+        return visiblePartOf(group).withMembers(member -> sessions.clients().identify(group, member));
     }
 
     private GroupDescription visiblePartOf(String group) {

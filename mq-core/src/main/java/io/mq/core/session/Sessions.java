@@ -7,6 +7,7 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -190,6 +191,18 @@ public final class Sessions {
         }
     }
 
+    /**
+     * Returns whether a caller may attribute its call to another client. Other nodes may. So may anonymous callers with
+     * all permissions, because nodes without certificates look the same.
+     */
+    public boolean mayForward(Credentials credentials, Session session) {
+        return session.authorizer() == Authorizer.ALLOW_ALL || isFromNode(credentials);
+    }
+
+    public ClientRegistry clients() {
+        return broker.clients().local();
+    }
+
     private boolean isFromNode(Credentials credentials) {
         return credentials.authorization().isEmpty() && isNode.test(credentials.certificates());
     }
@@ -306,8 +319,7 @@ public final class Sessions {
         if (!isOn()) {
             return session;
         }
-        Session opened =
-                new Session(this, broker, session.authorizer().longLived(), session.trail(), session.account());
+        Session opened = session.with(session.authorizer().longLived());
         longLived.put(opened, end);
         return opened;
     }

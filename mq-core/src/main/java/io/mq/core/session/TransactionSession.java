@@ -51,7 +51,8 @@ public final class TransactionSession {
         request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
         if (!request.publishes().isEmpty()) {
             session.requirePublishQuota();
-            request.publishes().forEach(publish -> session.published(publish.count(), publish.sizeInBytes()));
+            request.publishes()
+                    .forEach(publish -> session.published(publish.topic(), publish.count(), publish.sizeInBytes()));
         }
     }
 

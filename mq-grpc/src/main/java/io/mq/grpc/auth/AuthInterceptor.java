@@ -15,6 +15,7 @@ import io.mq.core.session.ForwardedCaller;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.grpc.transport.EventLoops;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.StatusMapping;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -34,7 +35,7 @@ import javax.net.ssl.SSLSession;
 
 /**
  * An interceptor that authenticates each call before any request is read, and stores the caller's {@link Session} in
- * the call's context. It adds no cost when authentication is disabled.
+ * the call's context. The session counts the call's messages for its client.
  */
 public final class AuthInterceptor implements ServerInterceptor {
 
@@ -64,7 +65,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         return session == null ? sessions.unauthenticated() : session;
     }
 
-    /** Returns the session of the current call, or empty if the call did not require authentication. */
+    /** Returns the session of the current call, or empty if the call skipped authentication. */
     public Optional<Session> sessionIfAuthenticated() {
         return Optional.ofNullable(SESSION.get());
     }
@@ -72,7 +73,10 @@ public final class AuthInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        if (!sessions.isOn() || permissions.allowsAnonymous(method)) {
+        if (!sessions.isOn()) {
+            return start(call, headers, next, sessions.unauthenticated(), true);
+        }
+        if (permissions.allowsAnonymous(method)) {
             return next.startCall(call, headers);
         }
         Credentials credentials = credentials(call.getAttributes(), headers);
@@ -88,7 +92,7 @@ public final class AuthInterceptor implements ServerInterceptor {
             permissions.authorize(method, session);
             ClientConnections.loginThrottleOf(call).ifPresent(ConnectionLoginThrottle::loginSucceeded);
             sessions.admit(ClientConnections.of(call), credentials, session);
-            return Contexts.interceptCall(Context.current().withValue(SESSION, session), call, headers, next);
+            return start(call, headers, next, session, sessions.mayForward(credentials, session));
         };
         if (authenticated.isDone()) {
             return beginOrRefuse(call, begin);
@@ -98,6 +102,19 @@ public final class AuthInterceptor implements ServerInterceptor {
         var unused = authenticated.whenCompleteAsync(
                 (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
         return pending;
+    }
+
+    private static <Q, A> Listener<Q> start(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, Session caller, boolean mayForward) {
+        Optional<ListedConnection> connection = ClientConnections.listed(call);
+        Session session = connection.isEmpty() ? caller : connection.get().attribute(caller, headers, mayForward);
+        Context context = Context.current().withValue(SESSION, session);
+        return connection.isPresent() && CallOrigin.isConsumer(call)
+                ? connection
+                        .get()
+                        .startConsumer(
+                                call, session, endable -> Contexts.interceptCall(context, endable, headers, next))
+                : Contexts.interceptCall(context, call, headers, next);
     }
 
     private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {

@@ -3,27 +3,37 @@ package io.mq.grpc.auth;
 import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
+import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.session.ClientConnection;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
 import java.util.Optional;
 
-/** Attaches authentication state to each connection: a {@link ClientConnection} and a {@link ConnectionLoginThrottle}. */
+/** Gives each connection a {@link ClientConnection}, a {@link ConnectionLoginThrottle} and a {@link ListedConnection}. */
 public final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
 
     private static final Attributes.Key<Optional<ConnectionLoginThrottle>> LOGIN_THROTTLE =
             Attributes.Key.create("mq-guess-watch");
+    private static final Attributes.Key<Optional<ListedConnection>> LISTED =
+            Attributes.Key.create("mq-listed-connection");
 
     private final OutboundFlowInterceptor outboundFlows;
+    private final ClientRegistry registry;
 
-    public ClientConnections(OutboundFlowInterceptor outboundFlows) {
+    public ClientConnections(OutboundFlowInterceptor outboundFlows, ClientRegistry registry) {
         this.outboundFlows = outboundFlows;
+        this.registry = registry;
     }
 
     /** Returns the connection's login throttle, or empty if the connection closed before it became ready. */
     static Optional<ConnectionLoginThrottle> loginThrottleOf(ServerCall<?, ?> call) {
         return call.getAttributes().get(LOGIN_THROTTLE);
+    }
+
+    /** Returns empty if the connection closed before it became ready. */
+    static Optional<ListedConnection> listed(ServerCall<?, ?> call) {
+        return call.getAttributes().get(LISTED);
     }
 
     static ClientConnection of(ServerCall<?, ?> call) {
@@ -35,6 +45,7 @@ public final class ClientConnections extends ServerTransportFilter {
         return attributes.toBuilder()
                 .set(KEY, new ClientConnection())
                 .set(LOGIN_THROTTLE, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
+                .set(LISTED, outboundFlows.socket(attributes).map(socket -> new ListedConnection(registry, socket)))
                 .build();
     }
 

@@ -61,7 +61,7 @@ public final class CallSubscriber implements MessageSubscriber {
         largeMessages.sent(
                 delivery.topic().name(), delivery.partition(), delivery.offset(), message.getSerializedSize());
         outbound.send(() -> call.onNext(message));
-        throttle.sent(1, delivery.record().remaining());
+        throttle.sent(delivery.topic().name(), 1, delivery.record().remaining());
     }
 
     @Override

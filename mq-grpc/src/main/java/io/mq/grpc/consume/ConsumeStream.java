@@ -322,7 +322,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
                 largeMessages.sent(slice.topic().name(), slice.partition().partition(), slice.fromOffset(), bytes);
                 outbound.send(() -> call.onNext(ConsumeMessages.batches(slice)));
                 frameSize.sent(bytes, call.isReady());
-                throttle.sent(slice.records(), bytes);
+                throttle.sent(slice.topic().name(), slice.records(), bytes);
                 return taken;
             }
         }

@@ -48,6 +48,7 @@ abstract class WorkerCall<A> implements Worker {
     private volatile int capacity;
 
     private boolean isDraining;
+    private String topic = "";
 
     WorkerCall(
             Session authenticated,
@@ -74,6 +75,7 @@ abstract class WorkerCall<A> implements Worker {
     void ended() {}
 
     final void join(WorkRequest request, OptionalInt prefetch) {
+        topic = request.topic();
         var unused = session.queues()
                 .join(request, prefetch, this)
                 .whenCompleteAsync(
@@ -184,7 +186,7 @@ abstract class WorkerCall<A> implements Worker {
 
     private void deliver(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         outbound.send(() -> send(messages, leasedBatch));
-        throttle.sent(messages.size(), leasedBatch.bytes());
+        throttle.sent(topic, messages.size(), leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
         // before this batch, and lease too many messages.
         updateCapacity();

@@ -28,8 +28,8 @@ public final class ConsumerThrottle {
         return isPausing.get();
     }
 
-    public void sent(int messages, long bytes) {
-        session.consumed(messages, bytes);
+    public void sent(String topic, int messages, long bytes) {
+        session.consumed(topic, messages, bytes);
         long pause = session.consumePauseNanos();
         if (pause > 0 && isPausing.compareAndSet(false, true)) {
             var unused = timer.schedule(this::endPause, pause, TimeUnit.NANOSECONDS);

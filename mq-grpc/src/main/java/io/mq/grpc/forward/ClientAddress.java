@@ -8,11 +8,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.mq.proto.MessageQueueServiceGrpc;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import io.mq.grpc.wire.CallOrigin;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * An interceptor that stores the client's address in the context of Subscribe, Consume and Join calls. Other calls do
@@ -21,11 +18,6 @@ import java.util.Set;
 public final class ClientAddress implements ServerInterceptor {
 
     private static final Context.Key<String> ADDRESS = Context.key("client-address");
-
-    private static final Set<String> SUBSCRIBING = Set.of(
-            MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getJoinMethod().getFullMethodName());
 
     /** Returns the current call's client address as {@code host:port}, or an empty string if there is none. */
     public static String ofCurrentCall() {
@@ -40,18 +32,13 @@ public final class ClientAddress implements ServerInterceptor {
 
     @Override
     public <Q, A> Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!SUBSCRIBING.contains(call.getMethodDescriptor().getFullMethodName())) {
+        if (!CallOrigin.isConsumer(call)) {
             return next.startCall(call, headers);
         }
-        String forwarded = headers.get(Forwarding.FORWARDED_BY) == null ? null : headers.get(Forwarding.FORWARDED_FOR);
-        String address =
-                forwarded == null ? format(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)) : forwarded;
+        String forwarded = headers.get(CallOrigin.FORWARDED_BY) == null ? null : headers.get(Forwarding.FORWARDED_FOR);
+        String address = forwarded == null
+                ? CallOrigin.address(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+                : forwarded;
         return Contexts.interceptCall(Context.current().withValue(ADDRESS, address), call, headers, next);
-    }
-
-    private static String format(SocketAddress address) {
-        return address instanceof InetSocketAddress inet
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
-                : "";
     }
 }

@@ -22,6 +22,7 @@ import io.mq.core.tls.NodeDialing;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.transport.TlsDetection;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.RawBytes;
 import io.mq.grpc.wire.RequestParsing;
 import io.mq.grpc.wire.StatusMapping;
@@ -46,10 +47,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Thread-safe.
  */
 public final class Forwarding extends ServerTransportFilter implements Closeable {
-
-    /** The header that marks a call as forwarded. Its value is the id of the forwarding node. */
-    public static final Metadata.Key<String> FORWARDED_BY =
-            Metadata.Key.of("mq-forwarded-by", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The header that carries the original client's address, as {@code host:port}. */
     static final Metadata.Key<String> FORWARDED_FOR =
@@ -185,7 +182,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
             InputStream first) {
         LeaderConnection connection = caller.getAttributes().get(CONNECTIONS).to(leadership);
         ForwardedCall call = new ForwardedCall(method, caller, headers, auth.currentSession(), this, connection, first);
-        String from = headers.get(FORWARDED_BY);
+        String from = headers.get(CallOrigin.FORWARDED_BY);
         if (from != null && !leadership.isLeading()) {
             call.endNow(StatusMapping.toException(BrokerException.notLeading(
                     "this node is not the leader, or not yet, but node '%s' forwarded the call to it; retry the call"
@@ -225,7 +222,10 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
             headers.discardAll(AuthInterceptor.CALLER);
             headers.put(AuthInterceptor.CALLER, identity);
         });
-        headers.put(FORWARDED_BY, nodeId);
+        headers.put(CallOrigin.FORWARDED_BY, nodeId);
+        headers.discardAll(CallOrigin.CLIENT);
+        session.clientCall()
+                .ifPresent(call -> headers.put(CallOrigin.CLIENT, call.client().toHeader()));
         client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
     }
 

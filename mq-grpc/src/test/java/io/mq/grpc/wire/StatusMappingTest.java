@@ -49,6 +49,8 @@ class StatusMappingTest {
             Map.entry(Reason.PRODUCER_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.PRODUCER_FENCED, Code.ABORTED),
             Map.entry(Reason.MEMBER_FENCED, Code.ABORTED),
+            Map.entry(Reason.CLIENT_DISCONNECTED, Code.ABORTED),
+            Map.entry(Reason.CLIENT_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.SUBSCRIBER_STALLED, Code.ABORTED),
             Map.entry(Reason.TOPIC_DELETED, Code.ABORTED),
             Map.entry(Reason.COMMIT_FENCED, Code.ABORTED),

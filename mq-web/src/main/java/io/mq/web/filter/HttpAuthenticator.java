@@ -1,5 +1,6 @@
 package io.mq.web.filter;
 
+import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -21,6 +22,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -78,17 +80,33 @@ public class HttpAuthenticator {
                         request.getRemoteAddr(),
                         name -> Collections.list(request.getHeaders(name))));
         requireSameOrigin(request);
-        if (ConsolePage.serves(request) || of(request) != null) {
+        if (ConsolePage.serves(request)) {
             return;
         }
-        Session session;
-        if (isProbe(request) && request.getHeader("Authorization") == null) {
-            session = sessions.ofProbe();
-        } else {
-            session = signIn(request);
-            session.requireUser();
+        Session session = of(request) == null ? authenticate(request) : of(request);
+        if (session.clientCall().isEmpty()) {
+            request.setAttribute(SESSION, session.of(client(request, session)));
         }
-        request.setAttribute(SESSION, session);
+    }
+
+    private Session authenticate(HttpServletRequest request) {
+        if (isProbe(request) && request.getHeader("Authorization") == null) {
+            return sessions.ofProbe();
+        }
+        Session session = signIn(request);
+        session.requireUser();
+        return session;
+    }
+
+    private ClientInfo client(HttpServletRequest request, Session session) {
+        return Optional.ofNullable(request.getHeader(ClientInfo.HEADER))
+                .filter(header -> sessions.mayForward(credentials(request), session))
+                .flatMap(ClientInfo::fromHeader)
+                .orElseGet(() -> sessions.clients()
+                        .restClient(
+                                OriginAttribute.get(request).address(),
+                                session.userName(),
+                                Objects.toString(request.getHeader("User-Agent"), "")));
     }
 
     /** Authenticates the caller without blocking a thread, before the request reaches the container. */

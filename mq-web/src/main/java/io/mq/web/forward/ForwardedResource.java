@@ -1,5 +1,6 @@
 package io.mq.web.forward;
 
+import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.session.ForwardedCaller;
@@ -29,7 +30,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
@@ -108,13 +108,13 @@ public class ForwardedResource {
 
     /** Returns the headers to forward. For an authenticated request, they include the caller's identity. */
     private Map<String, List<String>> headers(ContainerRequestContext request) {
-        Optional<String> caller = session.forwardedCaller();
-        if (caller.isEmpty()) {
-            return request.getHeaders();
-        }
+
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.getHeaders());
-        headers.put(ForwardedCaller.HEADER, List.of(caller.get()));
+        session.forwardedCaller().ifPresent(caller -> headers.put(ForwardedCaller.HEADER, List.of(caller)));
+        session.clientCall()
+                .ifPresent(call ->
+                        headers.put(ClientInfo.HEADER, List.of(call.client().toHeader())));
         return headers;
     }
 

@@ -116,6 +116,14 @@ public final class GroupJson {
     public record GroupMember(
             String consumerId,
             String client,
+            String user,
+
+            @Schema(description = "The user agent that the member sent")
+            String clientVersion,
+
+            @Schema(description = "The id of the member's client connection")
+            String connection,
+
             String topic,
             @Schema(format = "date-time") String joinedAt,
             List<Integer> partitions) {
@@ -124,6 +132,9 @@ public final class GroupJson {
             return new GroupMember(
                     member.consumerId(),
                     member.client(),
+                    ClientJson.orMissing(member.origin().user()),
+                    ClientJson.orMissing(member.origin().clientVersion()),
+                    ClientJson.orMissing(member.origin().connection()),
                     member.topic(),
                     member.joinedAt().toString(),
                     List.copyOf(member.positions().keySet()));

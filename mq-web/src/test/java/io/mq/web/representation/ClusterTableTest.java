@@ -72,6 +72,6 @@ class ClusterTableTest {
             String nodeId, boolean isPresent, boolean isDraining, OptionalLong disk, List<String> problems) {
         NodeAddresses addresses = isPresent ? new NodeAddresses(nodeId, "g1", "h1") : new NodeAddresses(nodeId, "", "");
         Optional<Delivery> delivery = isPresent ? Optional.of(new Delivery(2, 1500)) : Optional.empty();
-        return new Node(addresses, isPresent, isDraining, "0.2.0", disk, delivery, problems);
+        return new Node(addresses, isPresent, isDraining, "0.2.0", disk, delivery, Optional.empty(), problems);
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.delivery.DeliveryRole;
@@ -71,7 +72,7 @@ public final class Consumers {
         limiter.requireCapacityFor(request.group());
         boolean isNew = !shards.state().hasGroup(request.group()) && !subscriptions.hasMembers(request.group());
         Subscription subscription = subscriptions.subscribe(
-                request.consumerId().isEmpty() ? request.withConsumerId(newId()) : request, subscriber);
+                request.consumerId().isEmpty() ? request.withConsumerId(newId("")) : request, subscriber);
         if (isNew) {
             registry.register(request.group());
         }
@@ -121,9 +122,12 @@ public final class Consumers {
         }
     }
 
-    /** Generates an id for a consumer that did not provide one. */
-    public String newId() {
-        return "%s-consumer-%d".formatted(nodeId.get(), idCounter.incrementAndGet());
+    /** Generates an id for a consumer that did not provide one: the label as a valid name, and a unique suffix. */
+    public String newId(String label) {
+        String words = (label + "-").replaceAll("[^A-Za-z0-9._]+", "-").replaceFirst("^-", "");
+        String id = (words.isEmpty() ? "consumer-" : words)
+                + ClientInfo.shortId(nodeId.get() + " consumer " + idCounter.incrementAndGet());
+        return id.substring(Math.max(0, id.length() - limits.nameCharsMax()));
     }
 
     /** Ends all subscriptions and rejects new ones. */

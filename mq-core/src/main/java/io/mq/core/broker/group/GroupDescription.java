@@ -1,18 +1,19 @@
 package io.mq.core.broker.group;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.mq.core.overview.Stall;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupProblems;
+import io.mq.core.overview.Stall;
 import io.mq.core.queue.QueueStatistics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The members, settings and progress of a consumer group.
@@ -30,20 +31,22 @@ public record GroupDescription(
         List<String> problems,
         GroupSettings settings,
         Optional<Instant> createdAt,
-        List<QueueStatistics> queues, List<Stall> stalls) {
+        List<QueueStatistics> queues,
+        List<Stall> stalls) {
 
-GroupDescription withStalls(List<Stall> found) {
-return new GroupDescription(group, members, partitions, problems, settings, createdAt, queues, found);
-}
+    GroupDescription withStalls(List<Stall> found) {
+        return new GroupDescription(group, members, partitions, problems, settings, createdAt, queues, found);
+    }
 
-/** Returns the number of consumers. A consumer of several topics has several entries in {@link #members}. */
-public int memberCount() {
-return (int) members.stream().map(MemberDescription::consumerId).distinct().count();
-}
+    /** Returns the number of consumers. A consumer of several topics has several entries in {@link #members}. */
+    public int memberCount() {
+        return (int)
+                members.stream().map(MemberDescription::consumerId).distinct().count();
+    }
 
-Set<String> topicsWithMembers() {
-return members.stream().map(MemberDescription::topic).collect(Collectors.toSet());
-}
+    Set<String> topicsWithMembers() {
+        return members.stream().map(MemberDescription::topic).collect(Collectors.toSet());
+    }
 
     public GroupRecord.Kind kind() {
         return settings.kind();
@@ -87,7 +90,20 @@ return members.stream().map(MemberDescription::topic).collect(Collectors.toSet()
                                 topics().stream().filter(seesTopic).toList(), problems),
                 settings,
                 createdAt,
-                queues.stream().filter(each -> seesTopic.test(each.topic())).toList(), stalls.stream().filter(each -> seesTopic.test(each.topic())).toList());
+                queues.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                stalls.stream().filter(each -> seesTopic.test(each.topic())).toList());
+    }
+
+    public GroupDescription withMembers(UnaryOperator<MemberDescription> change) {
+        return new GroupDescription(
+                group,
+                members.stream().map(change).toList(),
+                partitions,
+                problems,
+                settings,
+                createdAt,
+                queues,
+                stalls);
     }
 
     public List<String> topics() {

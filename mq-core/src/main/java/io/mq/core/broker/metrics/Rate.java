@@ -4,14 +4,14 @@ package io.mq.core.broker.metrics;
  * A per-second rate, computed as an exponentially weighted moving average with a time constant of ten seconds. One
  * thread may update the rate, and any thread may read it.
  */
-final class Rate {
+public final class Rate {
 
     private static final double TIME_CONSTANT_SECONDS = 10;
 
     private long lastTotal;
     private volatile double perSecond;
 
-    void sample(long total, double secondsSinceLast) {
+    public void sample(long total, double secondsSinceLast) {
         double now = (total - lastTotal) / secondsSinceLast;
         double weight = 1 - Math.exp(-secondsSinceLast / TIME_CONSTANT_SECONDS);
         double previous = perSecond;
@@ -19,7 +19,7 @@ final class Rate {
         lastTotal = total;
     }
 
-    double perSecond() {
+    public double perSecond() {
         return perSecond;
     }
 }
