@@ -2,14 +2,15 @@ import { useRef } from 'preact/hooks';
 import { path, withQuery } from '../../api/client.js';
 import { SELDOM_MILLIS, usePolled } from '../../api/polling.js';
 import { useRights } from '../../api/rights.js';
-import { go, link, linkWith } from '../../frame/router.js';
+import { go, link } from '../../frame/router.js';
 import { Opener } from '../../ui/dialog.js';
 import { deadLettersAt } from '../../ui/figures.js';
 import { count, time, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Card, Empty, Heading, Loaded, Text } from '../../ui/parts.js';
+import { Card, Empty, Heading, Loaded } from '../../ui/parts.js';
 import { buttons, figure, Table } from '../../ui/table.js';
-import { QueuedMessages, queuePath } from '../messages/queued.js';
+import { filterOf, QueuedMessages, queuePath } from '../messages/queued.js';
+import { keyOf, linkTo, Nearest, PATTERN_COLUMN, Preview } from './matches.js';
 import { Discard, Redrive, RedriveProgress } from './redrive.js';
 
 const STATES = ['dead', 'parked'];
@@ -40,6 +41,12 @@ function Letters({ group, topic, figures, may, query }) {
     <${Opener} class="small" aria-label="${verb} ${label}" dialog=${dialog} with=${{ queue, which, number }}>
       ${verb}
     <//>`);
+  const filterActions = (filter, label, suffix) => Object.entries({ Redrive, Discard }).map(([verb, next]) => html`
+    <${Opener} class="small" aria-label="${verb} ${label}" dialog=${Preview} with=${{ queue, filter, next }}>
+      ${verb} ${suffix}
+    <//>`);
+  const current = filterOf(query);
+  const isFiltered = Object.keys(current).length > 0;
   return html`
     <div class="bar">
       <div class="segments">
@@ -57,33 +64,32 @@ function Letters({ group, topic, figures, may, query }) {
     <${RedriveProgress} queue=${queue} job=${figures.redrive} mayChange=${mayChange} />
     ${!total && html`<${Card}><${Empty} title="No ${queue.state} messages" /><//>`}
     ${total > 0 && (may('topic', 'consume') ? html`
-      <${Reasons} queue=${queue} query=${query} actions=${mayChange && queue.state === 'dead' && actions} />
+      <${Reasons} queue=${queue} query=${query} actions=${mayChange && filterActions} />
       <${QueuedMessages} key=${queue.state} queue=${queue} total=${total} query=${query}
           actions=${mayChange && ((messages, label) => actions({ messages }, messages.length, label))}
+          bulkActions=${mayChange && isFiltered && filterActions(current, 'matching', 'matching')}
+          hint=${isFiltered && html`<${Nearest} queue=${queue} filter=${current} />`}
           mayEdit=${mayChange && may('topic', 'publish')} />
     ` : html`<${Card}><${Empty} title="You may not read these messages">That takes consume on the topic.<//><//>`)}`;
 }
 
 function Reasons({ queue, query, actions }) {
   const polled = usePolled(withQuery(`${queuePath(queue)}/reasons`, { state: queue.state }), SELDOM_MILLIS);
-  const filterBy = ({ cause, reason }) => linkWith({ cause, reason, page: '', message: '' });
+  const { cause, pattern } = filterOf(query);
+  const other = polled.data?.patterns.reduce((rest, row) => rest - row.count, polled.data.total);
   const columns = [
-    {
-      label: 'Reason',
-      look: 'rest',
-      cell: row => html`<a href=${filterBy(row)}><${Text} value=${row.reason || 'No reason given'} /></a>`,
-    },
+    PATTERN_COLUMN,
     { label: 'Cause', look: 'minor muted', cell: row => words(row.cause ?? '–') },
     { label: 'Last', look: 'minor muted', cell: row => time(row.lastAt) },
     figure('Count', 'count', count),
-    actions && buttons(({ cause, reason, count: number }) => actions({ cause, reason }, number, `these ${number}`)),
+    actions && buttons(row => actions(filterOf(row), `these ${row.count}`)),
   ];
   return html`
-    <${Card} title="By reason" aside=${query.cause && html`<a href=${filterBy({})}>Show all reasons</a>`}>
-      <${Loaded} from=${polled}>${({ reasons, other }) => html`
+    <${Card} title="By reason" aside=${(cause || pattern) && html`<a href=${linkTo({})}>Show all reasons</a>`}>
+      <${Loaded} from=${polled}>${({ patterns }) => html`
         <div class="reasons">
-          <${Table} label="Reasons" columns=${columns} rows=${reasons} rowKey=${row => `${row.cause}/${row.reason}`}
-              isCurrent=${row => query.cause && row.cause === query.cause && row.reason === (query.reason ?? '')} />
+          <${Table} label="Reasons" columns=${columns} rows=${patterns} rowKey=${keyOf}
+              isCurrent=${row => row.cause === cause && row.pattern === pattern} />
         </div>
         ${other > 0 && html`<p class="bar muted">${count(other)} more have other reasons.</p>`}`}
       <//>

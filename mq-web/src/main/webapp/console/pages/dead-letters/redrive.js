@@ -1,7 +1,7 @@
-/** The two ways out for a `number` of dead letters. `which` is `{messages}`, `{cause, reason}`, or nothing for all. */
+/** The two ways out for a `number` of dead letters. `which` is `{messages}`, a filter, or nothing for all. */
 
 import { api } from '../../api/client.js';
-import { Confirmation, FormDialog } from '../../ui/dialog.js';
+import { FormDialog } from '../../ui/dialog.js';
 import { ActionButton, Field } from '../../ui/form.js';
 import { count, plural, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
@@ -13,7 +13,7 @@ const ACTIONS = { running: ['stop', 'cancel'], stopped: ['resume', 'cancel'] };
 
 const redrive = (queue, request) => api.post(`${queuePath(queue)}/redrive`, request);
 
-export function Redrive({ queue, which, number }) {
+export function Redrive({ queue, which, number, preview }) {
   const start = pace => redrive(queue, { ...which, ...pace }).then(() => 'The redrive has begun');
   return html`
     <${FormDialog} title="Redrive ${plural(number, 'message')}?" submit="Redrive" action=${start}>
@@ -21,11 +21,12 @@ export function Redrive({ queue, which, number }) {
         ${queue.group} gets ${which ? 'them' : 'its dead and its parked messages'} again, with all their attempts. No
         other group does.
       </p>
+      ${preview}
       <${Field} name="perSecond" label="Messages per second" placeholder="1000" inputmode="numeric" />
     <//>`;
 }
 
-export function Discard({ queue, which, number }) {
+export function Discard({ queue, which, number, preview }) {
   async function discard() {
     // The node refuses where there are more or fewer by now than the user has agreed to.
     const request = { ...which, state: queue.state, expected: number };
@@ -34,8 +35,9 @@ export function Discard({ queue, which, number }) {
   }
   const what = plural(number, `${queue.state} message`);
   return html`
-    <${Confirmation} title="Discard ${what}?" submit="Discard ${count(number)}" action=${discard}>
-      ${queue.group} gives them up, and they cannot be redriven any more.
+    <${FormDialog} tone="danger" title="Discard ${what}?" submit="Discard ${count(number)}" action=${discard}>
+      <p>${queue.group} gives them up, and they cannot be redriven any more.</p>
+      ${preview}
     <//>`;
 }
 

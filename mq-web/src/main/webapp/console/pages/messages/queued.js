@@ -26,16 +26,22 @@ const EXPLAINING = [
 
 export const queuePath = ({ topic, group }) => path`topics/${topic}/groups/${group}`;
 
+/** Returns the API's filter for a page's query. An address has no empty parameters, so a lone cause means no reason. */
+export function filterOf({ search, cause, reason, pattern = cause && !reason ? '' : undefined }) {
+  const filter = { search: search || undefined, cause, reason, pattern };
+  return Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined));
+}
+
 /**
  * `queue` is `{topic, group, state}` and `total` the number of its messages. `actions` makes the buttons for some of
- * them, given as `{partition, offset}` and with a label that says which they are.
+ * them, given as `{partition, offset}` and with a label that says which they are. `bulkActions` are shown while
+ * no message is selected, and `hint` if none matches.
  */
-export function QueuedMessages({ queue, total, query, actions, mayEdit }) {
-  const { search, cause, reason = '', page } = query;
-  // An empty reason is a filter too, for those that have none.
-  const byReason = cause ? `&${new URLSearchParams({ cause, reason })}` : '';
+export function QueuedMessages({ queue, total, query, actions, bulkActions, hint, mayEdit }) {
+  const { page } = query;
+  const filter = new URLSearchParams(filterOf(query)).toString();
   const targetOf = (verb, more) =>
-    withQuery(`${queuePath(queue)}/${verb}`, { state: queue.state, search, ...more }) + byReason;
+    withQuery(`${queuePath(queue)}/${verb}`, { state: queue.state, ...more }) + (filter && `&${filter}`);
   const polled = usePolled(targetOf('messages', { pageSize: PAGE_SIZE, pageToken: page }), SELDOM_MILLIS);
   useRefreshAfterChangeOf(total);
   const messages = polled.data?.messages ?? [];
@@ -50,12 +56,14 @@ export function QueuedMessages({ queue, total, query, actions, mayEdit }) {
           <${SearchBox} label="Find text" query=${query} />
           <div class="actions">
             ${selected.length > 0 && html`<span>${selected.length} selected</span>${actionsFor(selected, 'selected')}`}
+            ${selected.length === 0 && bulkActions}
             <${ActionButton} class="small" action=${() => exportAll(targetOf('export'), queue)}>Export<//>
           </div>
         </div>
         <${Loaded} from=${polled}>${list => html`
           <${MessageTable} messages=${messages} query=${query} first=${actions && column} last=${EXPLAINING}
               empty=${html`<${Empty} title=${list.nextPageToken ? 'None so far: try Next' : 'No such messages'} />`} />
+          ${messages.length === 0 && !list.nextPageToken && !page && !polled.isStale && hint}
           <${Pager} query=${query} list=${list} />`}
         <//>
       <//>

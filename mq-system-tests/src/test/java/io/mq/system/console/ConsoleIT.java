@@ -285,6 +285,11 @@ class ConsoleIT {
     }
 
     @Test
+    void deadLettersAreRedrivenByPatternAndDiscardedBySearch() throws IOException {
+        new DeadLetterConsoleChecks(api, browser).redriveByPatternAndDiscardBySearch();
+    }
+
+    @Test
     void concurrentlyRedrivenDeadLetterIsNotDiscarded() {
         api.createTopic("raced");
         api.publish("raced", "healthy");
