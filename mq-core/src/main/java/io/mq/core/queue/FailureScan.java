@@ -9,11 +9,15 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Visits a partition's messages in one state. Its steps run one after another on the search threads. */
 final class FailureScan {
     /** The number of messages to examine before other searches get the thread. Each may need a disk read. */
     private static final int STEP_MESSAGES = 128;
+
+    /** Ends a step early if its messages are large. */
+    private static final long STEP_NANOS = 20_000_000;
 
     private final QueueContext context;
     private final Backlog backlog;
@@ -48,12 +52,14 @@ final class FailureScan {
     }
 
     private boolean step() {
+        LongSupplier clock = context.delivery().nanoClock();
+        long startNanos = clock.getAsLong();
         List<Item> items =
                 offsets.map(this::nextAmong).orElseGet(() -> Browser.items(backlog, state, nextOffset, STEP_MESSAGES));
         for (Item item : items) {
             visitor.accept(item);
             nextOffset = item.offset() + 1;
-            if (ReadPool.isAdmitted()) {
+            if (ReadPool.isAdmitted() || clock.getAsLong() - startNanos > STEP_NANOS) {
                 return true;
             }
         }
