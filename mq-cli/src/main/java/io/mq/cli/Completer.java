@@ -94,9 +94,11 @@ final class Completer {
         if (currentWord.startsWith("-")) {
             return CommandTree.longOptions(command);
         }
-        return arguments < command.positionalParameters().size()
-                ? values(command.positionalParameters().get(arguments), currentWord)
-                : CommandTree.subcommandNames(command);
+        return command.positionalParameters().stream()
+                .filter(parameter -> parameter.index().contains(arguments))
+                .findFirst()
+                .map(parameter -> values(parameter, currentWord))
+                .orElseGet(() -> CommandTree.subcommandNames(command));
     }
 
     private List<String> values(ArgSpec argument, String prefix) {

@@ -60,6 +60,9 @@ class UsageErrorsTest extends WithRecordingNode {
             group reset g --to-offset 0      | --to OFFSET
             status --password=hunter2        | has no option --password; other users can see
             consume t --from 2026-01-31      | a timestamp with a time zone
+            consume t --from 5 --to 4        | --from is after --to
+            consume t -o 10..20              | --from 10 --to 20
+            tail t -f %s --json              | only one of --json, --format
             consume t --count -1             | not a non-negative integer
             consume t --format %x            | expected one of %s
             consume t --group g --exec ''    | would acknowledge every message

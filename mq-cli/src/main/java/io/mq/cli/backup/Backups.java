@@ -1,6 +1,7 @@
 package io.mq.cli.backup;
 
 import io.mq.cli.message.InputMessage;
+import io.mq.cli.message.InputPlace;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
@@ -83,7 +84,9 @@ public final class Backups {
                     name,
                     shell.stop(),
                     publisher -> file.read((message, line) -> {
-                        publisher.send(new InputMessage(message.content(), Optional.of(message.partition())), line);
+                        publisher.send(
+                                new InputMessage(message.content(), Optional.of(message.partition())),
+                                InputPlace.ofLine(line));
                         groups.count(message.place());
                         progress.show(line - 1, line - 1, total);
                     }));

@@ -72,7 +72,7 @@ final class SavedMessages {
             nextOffsets.put(message.partition(), message.offset() + 1);
         };
         try {
-            new LogReader(ReadSpec.whole(topic.text("name")), log, stop).read(rest, topic);
+            new LogReader(ReadSpec.whole(topic.text("name")), log, stop).read(rest, List.of(topic));
         } catch (CorruptReadException e) {
             // Corruption ends a gRPC stream. Fall back to REST fetches, which report the corrupt offsets and can resume
             // after them.

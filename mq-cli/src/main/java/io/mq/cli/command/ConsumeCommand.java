@@ -11,6 +11,7 @@ import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Shell;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         aliases = {"sub", "subscribe"},
-        description = "Print a topic's messages, or run a command for each message.",
+        description = "Print the messages of topics, or run a command for each message.",
         footer = "The --exec command receives the payload on standard input, or the whole message with"
                 + " --json. Its environment has MQ_TOPIC, MQ_PARTITION, MQ_OFFSET, MQ_TIMESTAMP,"
                 + " MQ_ATTEMPT, MQ_KEY and MQ_HEADER_<NAME>. In a queue group, exit status 0"
@@ -33,8 +34,8 @@ public final class ConsumeCommand implements Runnable {
 
     private final CliInvocation call;
 
-    @Parameters(paramLabel = "TOPIC")
-    private String topic;
+    @Parameters(paramLabel = "TOPIC", arity = "1..*")
+    private List<String> topics;
 
     @Option(
             names = {"--group", "-g", "-G"},
@@ -49,10 +50,16 @@ public final class ConsumeCommand implements Runnable {
     private String queue;
 
     @Option(
-            names = {"--from", "-o", "--offset", "--since"},
+            names = {"--from", "-o", "--offset", "--since", "--from-offset"},
             paramLabel = "POSITION",
             description = "Where to start: " + Position.FORMS + ". Default: earliest.")
     private Position from;
+
+    @Option(
+            names = {"--to", "--until", "--to-offset"},
+            paramLabel = "POSITION",
+            description = "The last offset or time to read in each partition. Implies --exit.")
+    private Position to;
 
     @Option(
             names = {"--partition", "-p"},
@@ -123,11 +130,7 @@ public final class ConsumeCommand implements Runnable {
         Shell shell = call.shell();
         ReadSpec spec = readSpec();
         Sink sink = command == null ? print.sink(call) : new ProgramSink(shell, command, call.isJson());
-        Json described = call.rest().get(Route.of("topics", topic));
-        int partitions = described.objects("partitions").size();
-        if (partition != null && partition >= partitions) {
-            throw ExitException.failed("topic '%s' has partitions 0 to %s".formatted(topic, partitions - 1));
-        }
+        List<Json> described = spec.topics().stream().map(this::describe).toList();
         Optional<Json> known = spec.group().flatMap(name -> call.rest().find(Route.of("groups", name)));
         if (queue != null
                 && known.filter(it -> it.text("ackMode").equals("LOG")).isPresent()) {
@@ -139,18 +142,30 @@ public final class ConsumeCommand implements Runnable {
                 || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
         OptionValues.require(
                 concurrency == 1 || (isQueue && command != null), "--concurrency requires --exec and a queue group");
+        OptionValues.require(
+                to == null || !isQueue, "--to cannot be used with a queue group, which does not deliver by offset");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
             shell.printStatus("The group resumes from its committed offsets regardless of --from; use 'mq group"
                     + " seek' to change them.");
         }
-        if (!exitsAtEnd && count == Long.MAX_VALUE && timeout == null && !isQuiet) {
-            shell.hint("Reading '" + topic + "' until Ctrl-C; use --exit to stop after the existing messages.");
+        if (!spec.exitsAtEnd() && count == Long.MAX_VALUE && timeout == null && !isQuiet) {
+            shell.hint("Reading '" + String.join("', '", spec.topics())
+                    + "' until Ctrl-C; use --exit to stop after the existing messages.");
         }
         if (isQueue) {
             new QueueReader(spec, sink, shell).read(call.rest(), concurrency);
         } else {
             new LogReader(spec, sink, shell.stop()).read(call.rest(), described);
         }
+    }
+
+    private Json describe(String topic) {
+        Json described = call.rest().get(Route.of("topics", topic));
+        int partitions = described.objects("partitions").size();
+        if (partition != null && partition >= partitions) {
+            throw ExitException.failed("topic '%s' has partitions 0 to %s".formatted(topic, partitions - 1));
+        }
+        return described;
     }
 
     private ReadSpec readSpec() {
@@ -167,18 +182,21 @@ public final class ConsumeCommand implements Runnable {
                 command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
         OptionValues.require(
                 command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
+        OptionValues.require(!Position.EARLIEST.equals(to), "--to must be an offset, a time or latest");
+        OptionValues.require(from == null || to == null || !from.isAfter(to), "--from is after --to; swap them");
         return new ReadSpec(
-                topic,
+                topics.stream().distinct().toList(),
                 member,
                 Optional.ofNullable(partition),
                 from == null ? Position.EARLIEST : from,
+                to == null ? Position.LATEST : to,
                 count,
-                exitsAtEnd,
+                exitsAtEnd || to != null,
                 Optional.ofNullable(timeout));
     }
 
     private boolean hasCommitted(Json known) {
         return known.objects("partitions").stream()
-                .anyMatch(progress -> progress.text("topic").equals(topic) && progress.has("committedOffset"));
+                .anyMatch(progress -> topics.contains(progress.text("topic")) && progress.has("committedOffset"));
     }
 }

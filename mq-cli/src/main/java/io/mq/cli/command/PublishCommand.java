@@ -3,11 +3,11 @@ package io.mq.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.cli.command.OptionValues.Header;
+import io.mq.cli.input.InputFormat;
+import io.mq.cli.input.InputMessages;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
-import io.mq.cli.message.InputFormat;
 import io.mq.cli.message.InputMessage;
-import io.mq.cli.message.InputMessages;
 import io.mq.cli.message.Publisher;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
         name = "publish",
         aliases = {"pub", "produce", "send"},
         description = "Publish messages from an argument, a file or standard input.",
-        footer = "With --json, each input line is a JSON object with payload, key and headers, as"
-                + " printed by 'mq consume --json'.")
+        footer =
+                "With --json, the input is JSON objects with payload, key and headers, one after another or in an array."
+                        + " Exports of mq, 'kcat -J', RabbitMQ's 'get' and CloudEvents are recognized too.")
 public final class PublishCommand implements Runnable {
 
     private final CliInvocation call;
@@ -87,7 +88,7 @@ public final class PublishCommand implements Runnable {
             names = "--encoding",
             paramLabel = "utf8|base64",
             description = "The encoding of the key and payload in the input. Default: utf8.")
-    private Encoding encoding = Encoding.UTF8;
+    private Encoding encoding;
 
     @Option(
             names = "--delay",
@@ -145,10 +146,13 @@ public final class PublishCommand implements Runnable {
             OptionValues.require(!ttl.isZero(), "--ttl must be at least 1ms");
             named.put("mq.ttl", Long.toString(ttl.toMillis()));
         }
-        Content given = new Content(Optional.ofNullable(key).map(encoding::decode), new byte[0], named);
+        Content given = new Content(
+                Optional.ofNullable(key).map(Objects.requireNonNullElse(encoding, Encoding.UTF8)::decode),
+                new byte[0],
+                named);
         return new InputFormat(
                 new InputMessage(given, Optional.ofNullable(partition)),
-                encoding,
+                Optional.ofNullable(encoding),
                 Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")),
                 isJsonLines());
     }
@@ -172,9 +176,10 @@ public final class PublishCommand implements Runnable {
             } else if (delay != null || deliverAt != null) {
                 // Publish scheduled messages one by one. Publish streams do not accept scheduled messages, and the
                 // command must print the ID of each.
-                InputMessages.open(in, format, shell.stop()).forEach((message, line) -> publishOne(message));
+                InputMessages.open(in, format, shell.stop(), shell::printStatus)
+                        .forEach((message, place) -> publishOne(message));
             } else {
-                stream(InputMessages.open(in, format, shell.stop()), isTyped);
+                stream(InputMessages.open(in, format, shell.stop(), shell::printStatus), isTyped);
             }
         }
     }
@@ -202,8 +207,8 @@ public final class PublishCommand implements Runnable {
                     call.rest(),
                     topic,
                     call.shell().stop(),
-                    publisher -> messages.forEach((message, line) -> {
-                        publisher.send(message, line);
+                    publisher -> messages.forEach((message, place) -> {
+                        publisher.send(message, place);
                         if (!isTyped) {
                             messages.showOn(progress);
                         }

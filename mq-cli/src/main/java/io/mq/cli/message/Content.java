@@ -18,13 +18,19 @@ public record Content(Optional<byte[]> key, byte[] payload, Map<String, String> 
      */
     public static Content of(Json json, Encoding defaultEncoding) {
         Encoding encoding = json.find("encoding").map(Encoding::named).orElse(defaultEncoding);
+        return new Content(
+                json.find("key").map(encoding::decode), encoding.decode(json.text("payload")), headersOf(json));
+    }
+
+    /** @throws IllegalArgumentException if the member {@code headers} is not an object */
+    public static Map<String, String> headersOf(Json json) {
         if (json.has("headers") && !json.members().get("headers").isJsonObject()) {
             throw new IllegalArgumentException("\"headers\" is not an object such as {\"source\": \"web\"}");
         }
         Json given = json.object("headers");
         Map<String, String> headers = new LinkedHashMap<>();
         given.names().forEach(name -> headers.put(name, given.text(name)));
-        return new Content(json.find("key").map(encoding::decode), encoding.decode(json.text("payload")), headers);
+        return headers;
     }
 
     /**

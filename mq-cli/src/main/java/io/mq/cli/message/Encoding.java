@@ -19,10 +19,16 @@ public enum Encoding {
     }
 
     public byte[] decode(String text) {
-        return decode(text.getBytes(UTF_8));
+        byte[] bytes = text.getBytes(UTF_8);
+        // getBytes() replaces an unpaired surrogate with '?'.
+        if (!new String(bytes, UTF_8).equals(text)) {
+            throw new IllegalArgumentException(
+                    "the key or payload has an unpaired surrogate; use base64 for binary data");
+        }
+        return decode(bytes);
     }
 
-    byte[] decode(byte[] text) {
+    public byte[] decode(byte[] text) {
         try {
             return this == UTF8 ? text : Base64.getDecoder().decode(new String(text, UTF_8).replaceAll("\\s", ""));
         } catch (IllegalArgumentException e) {

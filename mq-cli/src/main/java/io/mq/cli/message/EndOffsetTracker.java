@@ -3,6 +3,7 @@ package io.mq.cli.message;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Detects when a consumer has read all messages that existed when the consumer started.
+ * Detects when a consumer has read all messages of one topic that existed when the consumer started, up to {@link ReadSpec#to}.
  *
  * <p>Tracking received offsets is not enough: expired and filtered messages never arrive, and some partitions may
  * belong to other group members. A timeout is not enough either, because the node may be slow. So when a poll returns
@@ -21,6 +22,7 @@ final class EndOffsetTracker {
 
     private final RestClient rest;
     private final ReadSpec spec;
+    private final String topicName;
 
     /** End offsets by partition, for the partitions that are not finished yet. */
     private final Map<Integer, Long> ends = new TreeMap<>();
@@ -30,10 +32,13 @@ final class EndOffsetTracker {
     EndOffsetTracker(RestClient rest, ReadSpec spec, Json topic) {
         this.rest = rest;
         this.spec = spec;
+        this.topicName = topic.text("name");
+        long endMax = spec.to().offset().map(last -> last + 1).orElse(Long.MAX_VALUE);
         for (Json partition : topic.objects("partitions")) {
             int number = (int) partition.number("partition");
-            if (spec.covers(number) && partition.number("endOffset") > partition.number("startOffset")) {
-                ends.put(number, partition.number("endOffset"));
+            long end = Math.min(partition.number("endOffset"), endMax);
+            if (spec.covers(number) && end > partition.number("startOffset")) {
+                ends.put(number, end);
             }
         }
     }
@@ -43,11 +48,12 @@ final class EndOffsetTracker {
     }
 
     /**
-     * Records that a message was received. Returns true if the message existed when the consumer started and its
+     * Records that a message was received. Returns true if the message is within the range and its
      * partition was not already finished.
      */
-    boolean admits(int partition, long offset) {
-        long end = ends.getOrDefault(partition, 0L);
+    boolean admits(int partition, long offset, Instant timestamp) {
+        boolean isTooLate = spec.to().time().filter(timestamp::isAfter).isPresent();
+        long end = isTooLate ? 0 : ends.getOrDefault(partition, 0L);
         next.put(partition, offset + 1);
         if (offset + 1 >= end) {
             ends.remove(partition);
@@ -64,7 +70,7 @@ final class EndOffsetTracker {
                 .flatMap(name -> rest.find(Route.of("groups", name)))
                 .orElse(Json.empty());
         for (Json progress : group.objects("partitions")) {
-            if (progress.text("topic").equals(spec.topic()) && progress.has("committedOffset")) {
+            if (progress.text("topic").equals(topicName) && progress.has("committedOffset")) {
                 next.put((int) progress.number("partition"), progress.number("committedOffset"));
             }
         }
@@ -84,7 +90,7 @@ final class EndOffsetTracker {
         if (from.isLatest() || from.offset().orElse(0L) >= end) {
             return false;
         }
-        Route left = Route.of("topics", spec.topic(), "messages")
+        Route left = Route.of("topics", topicName, "messages")
                 .with("order", "oldest")
                 .with("partition", partition)
                 .with("fromOffset", from.offset().orElse(null))

@@ -13,11 +13,12 @@ import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads a topic in order, standalone or as a member of a log group. In a group it commits exactly the messages that the
+ * Reads topics in order, standalone or as a member of a log group. In a group it commits exactly the messages that the
  * sink has accepted.
  */
 public final class LogReader {
@@ -34,6 +35,7 @@ public final class LogReader {
     private final ReadSpec spec;
     private final Sink sink;
     private final StopRequest stop;
+    private final Map<String, EndOffsetTracker> ends = new HashMap<>();
     private long consumedCount;
 
     public LogReader(ReadSpec spec, Sink sink, StopRequest stop) {
@@ -43,23 +45,24 @@ public final class LogReader {
     }
 
     /**
-     * @param topic the topic description returned by the node
+     * @param topics the topic descriptions returned by the node
      * @return the number of messages that the sink accepted
      */
-    public long read(RestClient rest, Json topic) {
-        EndOffsetTracker endTracker = new EndOffsetTracker(rest, spec, topic);
+    public long read(RestClient rest, List<Json> topics) {
+        topics.forEach(topic -> ends.put(topic.text("name"), new EndOffsetTracker(rest, spec, topic)));
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
                 long lastActiveNanos = System.nanoTime();
-                while (consumedCount < spec.messagesMax() && !(spec.exitsAtEnd() && endTracker.isReached())) {
+                while (consumedCount < spec.messagesMax()
+                        && !(spec.exitsAtEnd() && ends.values().stream().allMatch(EndOffsetTracker::isReached))) {
                     stop.check();
-                    if (poll(consumer, endTracker)) {
+                    if (poll(consumer)) {
                         lastActiveNanos = System.nanoTime();
                     } else if (spec.hasTimedOutSince(lastActiveNanos)) {
                         break;
                     } else if (spec.exitsAtEnd()) {
-                        endTracker.queryNode();
+                        ends.values().forEach(EndOffsetTracker::queryNode);
                     }
                 }
                 return consumedCount;
@@ -73,9 +76,10 @@ public final class LogReader {
     }
 
     private ConsumerConfig config() {
+        String[] topics = spec.topics().toArray(String[]::new);
         ConsumerConfig.Builder config = spec.group()
-                .map(group -> ConsumerConfig.group(group, spec.topic()).manualCommit())
-                .orElseGet(() -> ConsumerConfig.alone(spec.topic()));
+                .map(group -> ConsumerConfig.group(group, topics).manualCommit())
+                .orElseGet(() -> ConsumerConfig.alone(topics));
         if (sink.isSlow()) {
             config.pollMessagesMax(1);
         }
@@ -83,7 +87,7 @@ public final class LogReader {
     }
 
     /** Polls once and returns whether the sink accepted any messages. */
-    private boolean poll(Consumer consumer, EndOffsetTracker endTracker) {
+    private boolean poll(Consumer consumer) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
         for (ConsumedMessage message : consumer.poll(POLL)) {
@@ -91,7 +95,9 @@ public final class LogReader {
                 break;
             }
             if (!spec.covers(message.partition())
-                    || (spec.exitsAtEnd() && !endTracker.admits(message.partition(), message.offset()))) {
+                    || (spec.exitsAtEnd()
+                            && !ends.get(message.topic())
+                                    .admits(message.partition(), message.offset(), message.timestamp()))) {
                 consumer.pause(message.topicPartition());
                 continue;
             }

@@ -7,12 +7,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The start position in each partition: the end, an offset or a time. If none of these is set, reading starts at the
- * beginning.
+ * A position in each partition: the end, an offset or a time. If none of these is set, it is the beginning.
  */
 public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant> time) {
 
     public static final Position EARLIEST = new Position(false, Optional.empty(), Optional.empty());
+
+    public static final Position LATEST = new Position(true, Optional.empty(), Optional.empty());
 
     public static final String FORMS =
             "earliest, latest, an offset, a timestamp with a time zone, or an age such as 90m";
@@ -22,7 +23,7 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
             return EARLIEST;
         }
         if (text.matches("(?i)latest|end|newest|now")) {
-            return new Position(true, Optional.empty(), Optional.empty());
+            return LATEST;
         }
         if (text.matches("\\d{1,18}")) {
             return new Position(false, Optional.of(Long.valueOf(text)), Optional.empty());
@@ -46,6 +47,12 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'%s' is not %s".formatted(text, FORMS), e);
         }
+    }
+
+    /** Returns whether this position is known to come later. An offset and a time cannot be compared. */
+    public boolean isAfter(Position other) {
+        return (offset.isPresent() && other.offset.isPresent() && offset.get() > other.offset.get())
+                || (time.isPresent() && other.time.isPresent() && time.get().isAfter(other.time.get()));
     }
 
     /** Returns this position as the JSON body of a seek request. */

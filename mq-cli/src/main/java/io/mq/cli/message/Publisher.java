@@ -32,16 +32,16 @@ public final class Publisher {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicReference<Failure> earliest = new AtomicReference<>();
     private long sent;
-    private long lastLine;
+    private InputPlace lastPlace;
 
-    private record Failure(long line, MqException cause) {
+    private record Failure(InputPlace place, MqException cause) {
 
         Failure orEarlier(Failure other) {
-            return other != null && other.line < line ? other : this;
+            return other != null && other.place.isBefore(place) ? other : this;
         }
 
         ExitException toExit() {
-            return ExitException.failed("line " + line + ": " + Grpc.errorMessage(cause));
+            return place.failure(Grpc.errorMessage(cause));
         }
     }
 
@@ -77,25 +77,25 @@ public final class Publisher {
     }
 
     /** Sends a message asynchronously. Throws {@link ExitException} if an earlier message has failed. */
-    public void send(InputMessage message, long line) {
+    public void send(InputMessage message, InputPlace place) {
         if (earliest.get() != null) {
             throw earliest.get().toExit();
         }
         try {
-            producer.send(message.toMessage(), (published, failure) -> count(line, failure));
+            producer.send(message.toMessage(), (published, failure) -> count(place, failure));
         } catch (MqException e) {
-            throw new Failure(line, e).toExit();
+            throw new Failure(place, e).toExit();
         }
         sent++;
-        lastLine = line;
+        lastPlace = place;
     }
 
-    private void count(long line, MqException failure) {
+    private void count(InputPlace place, MqException failure) {
         if (failure == null) {
             confirmed.incrementAndGet();
             return;
         }
-        earliest.updateAndGet(new Failure(line, failure)::orEarlier);
+        earliest.updateAndGet(new Failure(place, failure)::orEarlier);
         (failure.isOutcomeUnknown() ? unknown : refused).incrementAndGet();
     }
 
@@ -117,9 +117,9 @@ public final class Publisher {
         if (stored == sent) {
             return sent == 0
                     ? "nothing was published"
-                    : "all messages up to line " + lastLine + " were published, and no later ones";
+                    : "all messages up to " + lastPlace + " were published, and no later ones";
         }
-        return "of the messages up to line %s, published: %s, not published: %s, unknown: %s"
-                .formatted(lastLine, stored, refused, sent - stored - refused.get());
+        return "of the messages up to %s, published: %s, not published: %s, unknown: %s"
+                .formatted(lastPlace, stored, refused, sent - stored - refused.get());
     }
 }

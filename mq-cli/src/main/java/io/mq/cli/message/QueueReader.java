@@ -4,17 +4,22 @@ import io.mq.cli.node.Grpc;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.Units;
 import io.mq.client.DeliveryState;
 import io.mq.client.LeasedMessage;
+import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
 import io.mq.client.WorkerConfig;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -40,11 +45,15 @@ public final class QueueReader {
     private final String group;
     private final Sink sink;
     private final Shell shell;
-    private final DrainWatch drain;
+    private final List<DrainWatch> drains;
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
-    private final CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
+    private final List<QueueWorker> workers = new ArrayList<>();
+
+    /** Limits the concurrency across topics, each of which has its own worker. */
+    private final Semaphore turns = new Semaphore(0, true);
+
     private final AtomicLong running = new AtomicLong();
     private volatile long lastActiveNanos;
 
@@ -53,22 +62,19 @@ public final class QueueReader {
         this.group = spec.group().orElseThrow();
         this.sink = sink;
         this.shell = shell;
-        this.drain = new DrainWatch(spec.topic(), shell::printStatus);
+        this.drains = spec.topics().stream()
+                .map(topic -> new DrainWatch(topic, shell::printStatus))
+                .toList();
     }
 
     /** Consumes until a stop condition is met, and returns the number of messages acknowledged. */
     public long read(RestClient rest, int concurrency) {
-        WorkerConfig config = WorkerConfig.group(group, spec.topic())
-                .start(spec.from().toStart())
-                .concurrency(concurrency)
-                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
-                .settlementListener(this::onSettled)
-                .build();
+        turns.release(concurrency);
         return Grpc.with(rest, client -> {
             shell.stop().watch();
-            opened.complete(client.worker(config, this::onMessage));
+            spec.topics().forEach(topic -> startWorker(client, topic, concurrency));
             try {
-                awaitEnd(rest, opened.join());
+                awaitEnd(rest);
                 return acknowledged.get();
             } catch (ExitException e) {
                 throw e.withOutcome("%s acknowledged, the others stay in group '%s'"
@@ -77,20 +83,41 @@ public final class QueueReader {
         });
     }
 
-    private void awaitEnd(RestClient rest, QueueWorker worker) {
+    private void startWorker(MqClient client, String topic, int concurrency) {
+        WorkerConfig config = WorkerConfig.group(group, topic)
+                .start(spec.from().toStart())
+                .concurrency(concurrency)
+                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
+                .settlementListener(this::onSettled)
+                .build();
+        CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
+        opened.complete(client.worker(config, message -> {
+            turns.acquireUninterruptibly();
+            try {
+                onMessage(message, opened.join());
+            } finally {
+                turns.release();
+            }
+        }));
+        workers.add(opened.join());
+    }
+
+    private void awaitEnd(RestClient rest) {
         lastActiveNanos = System.nanoTime();
         try {
             while (!shell.stop().awaitRequest(CHECK) && failure.get() == null && started.get() < spec.messagesMax()) {
                 boolean isIdle = running.get() == 0 && spec.hasTimedOutSince(lastActiveNanos);
-                if (worker.ended().isDone() || isIdle || (spec.exitsAtEnd() && isDrained(rest))) {
+                if (workers.stream().anyMatch(worker -> worker.ended().isDone())
+                        || isIdle
+                        || (spec.exitsAtEnd() && isDrained(rest))) {
                     break;
                 }
             }
         } finally {
-            worker.close(WORK_MAX);
+            workers.forEach(worker -> worker.close(WORK_MAX));
         }
         try {
-            worker.ended().join();
+            workers.forEach(worker -> worker.ended().join());
         } catch (CompletionException e) {
             throw ExitException.failed(Grpc.errorMessage(e.getCause()));
         }
@@ -102,12 +129,13 @@ public final class QueueReader {
 
     private boolean isDrained(RestClient rest) {
         Duration idle = running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lastActiveNanos);
-        return drain.isDrained(rest.get(Route.of("groups", group)), idle);
+        Json described = rest.get(Route.of("groups", group));
+        return drains.stream().allMatch(drain -> drain.isDrained(described, idle));
     }
 
-    private void onMessage(LeasedMessage message) {
+    private void onMessage(LeasedMessage message, QueueWorker worker) {
         if (failure.get() != null || shell.stop().isRequested() || started.incrementAndGet() > spec.messagesMax()) {
-            throw closeAndRelease();
+            throw closeAndRelease(worker);
         }
         running.incrementAndGet();
         try {
@@ -118,7 +146,7 @@ public final class QueueReader {
             throw e.settlement();
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
-            throw closeAndRelease();
+            throw closeAndRelease(worker);
         } finally {
             lastActiveNanos = System.nanoTime();
             running.decrementAndGet();
@@ -129,8 +157,8 @@ public final class QueueReader {
      * Closes the worker and returns an exception, which the caller throws to release the current message. Closing comes
      * first so that the server does not redeliver that message to this worker.
      */
-    private SettleException closeAndRelease() {
-        opened.join().close(WORK_MAX);
+    private static SettleException closeAndRelease(QueueWorker worker) {
+        worker.close(WORK_MAX);
         return SettleException.release();
     }
 

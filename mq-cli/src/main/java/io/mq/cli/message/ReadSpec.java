@@ -1,6 +1,7 @@
 package io.mq.cli.message;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,14 +9,16 @@ import java.util.Optional;
  *
  * @param partition the partition to read, or empty for all
  * @param from the start position for partitions without a committed offset
+ * @param to the last position to read in each partition; applies only if {@code exitsAtEnd}
  * @param exitsAtEnd whether to stop after the existing messages instead of waiting for new ones
  * @param timeout how long to wait for a message before stopping
  */
 public record ReadSpec(
-        String topic,
+        List<String> topics,
         Optional<String> group,
         Optional<Integer> partition,
         Position from,
+        Position to,
         long messagesMax,
         boolean exitsAtEnd,
         Optional<Duration> timeout) {
@@ -23,7 +26,14 @@ public record ReadSpec(
     /** Returns a specification that reads all messages currently in the topic. */
     public static ReadSpec whole(String topic) {
         return new ReadSpec(
-                topic, Optional.empty(), Optional.empty(), Position.EARLIEST, Long.MAX_VALUE, true, Optional.empty());
+                List.of(topic),
+                Optional.empty(),
+                Optional.empty(),
+                Position.EARLIEST,
+                Position.LATEST,
+                Long.MAX_VALUE,
+                true,
+                Optional.empty());
     }
 
     boolean hasTimedOutSince(long nanos) {

@@ -31,6 +31,10 @@ public final class Lines {
 
     private int start;
     private int end;
+
+    /** How many bytes after {@link #start} have been returned by {@link #read}. */
+    private int scanned;
+
     private long number;
     private long bytesRead;
     private boolean hasEnded;
@@ -55,6 +59,39 @@ public final class Lines {
             }
         } while (fill());
         return length == 0 ? null : trimmed(rest());
+    }
+
+    /** Returns the next byte, or -1 at end of input. For records that are not lines; do not mix it with {@link #next}. */
+    public int read() {
+        if (bytesRead == 0) {
+            while (end < 3 && !hasEnded) {
+                fill();
+            }
+            start = orderMarkBytes(buffer);
+        }
+        while (start + scanned == end) {
+            if (!fill()) {
+                stop.check();
+                return -1;
+            }
+        }
+        return buffer[start + scanned++] & 0xff;
+    }
+
+    /** Begins a record at the byte that {@link #read} returned last. */
+    public void mark() {
+        stop.check();
+        start += scanned - 1;
+        scanned = 1;
+    }
+
+    public byte[] sinceMark() {
+        return Arrays.copyOfRange(buffer, start, start + scanned);
+    }
+
+    /** Returns whether the line returned last was the whole input, without any LF. */
+    public boolean hadNoLineFeed() {
+        return number == 1 && hasEnded;
     }
 
     /** Returns all remaining input unmodified. */

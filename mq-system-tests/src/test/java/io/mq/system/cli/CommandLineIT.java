@@ -72,6 +72,20 @@ class CommandLineIT {
     }
 
     @Nested
+    class Exports extends ExportTests {
+        Exports() {
+            super(plainUrl);
+        }
+    }
+
+    @Nested
+    class Ranges extends RangeTests {
+        Ranges() {
+            super(plainUrl);
+        }
+    }
+
+    @Nested
     class Backup extends BackupTests {
         Backup() {
             super(plainUrl);

@@ -28,6 +28,7 @@ public final class SearchJson {
             @Schema(format = "date-time") String timestamp,
             String key,
             String payload,
+            @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers,
 
             @Schema(description = "The size of the payload before truncation")
@@ -43,6 +44,7 @@ public final class SearchJson {
                     hit.appendTime().toString(),
                     content.key(),
                     content.payload(),
+                    content.encoding(),
                     content.headers(),
                     hit.payloadBytes(),
                     hit.record().payload().remaining() < hit.payloadBytes());
