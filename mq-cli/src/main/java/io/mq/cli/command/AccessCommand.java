@@ -3,6 +3,7 @@ package io.mq.cli.command;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,10 +87,11 @@ public record AccessCommand(CliInvocation call) {
 
     /** Parses {@code role:NAME} or {@code user:NAME}. A name without a prefix means a user. */
     private static Json parseSubject(String subject) {
-        boolean isRole = subject.startsWith(ROLE);
+        String lowerCase = subject.toLowerCase(Locale.ROOT);
+        boolean isRole = lowerCase.startsWith(ROLE);
         return Json.of(
                 isRole ? "role" : "user",
-                isRole || subject.startsWith(USER) ? subject.substring(ROLE.length()) : subject);
+                isRole || lowerCase.startsWith(USER) ? subject.substring(ROLE.length()) : subject);
     }
 
     /** Adds the prefix {@code topic:} to a resource name that has no type. */
