@@ -17,8 +17,8 @@ import java.util.List;
  * record cuts the batch in two. For example, removing offset 5 from the batch 0-9 yields the batches 0-4 and 6-9. A
  * batch that loses no records is left unchanged.
  *
- * <p>Without a filter or a topic TTL, only a record's own TTL header can remove it. In that case, batches that are
- * known to have no TTL headers are not decoded.
+ * <p>Without a filter or a topic TTL, only a trim or a record's own TTL header can remove it. Untrimmed batches that
+ * are known to have no TTL headers are not decoded.
  *
  * <p>An instance processes one slice, on one thread.
  */
@@ -42,6 +42,7 @@ public final class BatchCutter {
     private final DeliveryFilter deliveryFilter;
     private final PartitionId partition;
     private final OffsetRanges withoutTtl;
+    private final long logStart;
     private final DeliveryAttempts attempts;
     private final int bytesMax;
     private final int batchesMax;
@@ -70,6 +71,7 @@ public final class BatchCutter {
         this.deliveryFilter = deliveryFilter;
         this.partition = partition;
         this.withoutTtl = log.withoutTtl();
+        this.logStart = log.start();
         this.attempts = attempts;
         this.bytesMax = bytesMax;
         this.batchesMax = batchesMax;
@@ -77,7 +79,9 @@ public final class BatchCutter {
 
     /** @param decrypted the decrypted batches to filter; must not be empty */
     public Cut cut(LogSlice decrypted, long fromOffset) {
-        LogSlice untouched = deliveryFilter.hasFilterOrTopicTtl() ? decrypted.first(0) : withoutTtlAtStart(decrypted);
+        LogSlice untouched = deliveryFilter.hasFilterOrTopicTtl() || hasTrimmedRecords(decrypted, logStart)
+                ? decrypted.first(0)
+                : withoutTtlAtStart(decrypted);
         if (!untouched.isEmpty()) {
             return new Cut(untouched, untouched.nextOffset(), false);
         }
@@ -103,6 +107,11 @@ public final class BatchCutter {
      */
     static boolean isKnownWithoutTtl(OffsetRanges withoutTtl, LogSlice slice) {
         return slice.isEmpty() || withoutTtl.contains(slice.batches().get(0).baseOffset(), slice.nextOffset());
+    }
+
+    /** Returns whether the log starts inside the slice's first batch. No client may receive the records before that. */
+    static boolean hasTrimmedRecords(LogSlice slice, long logStart) {
+        return !slice.isEmpty() && slice.batches().get(0).baseOffset() < logStart;
     }
 
     private LogSlice withoutTtlAtStart(LogSlice slice) {

@@ -223,7 +223,9 @@ final class PartitionReader implements SubscriberAssignment {
         }
         IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
         LogSlice slice = log.readTail(cursor, subscriber.readBytesMax(), buffers);
-        if (subscriber instanceof MessageSubscriber || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), slice)) {
+        if (subscriber instanceof MessageSubscriber
+                || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), slice)
+                || BatchCutter.hasTrimmedRecords(slice, log.start())) {
             slice = BatchCache.smallBatchesOf(slice, subscriber.readBytesMax());
         }
         return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, deliveryFilter, subscriber, context));

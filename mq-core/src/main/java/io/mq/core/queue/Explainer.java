@@ -164,9 +164,9 @@ final class Explainer {
                     case EXPIRED ->
                         "The message has expired: its time to live ended before the group was done with it.";
                     case SKIPPED ->
-                        "The message was skipped: by a seek, manually, or because the group started at a later offset.";
+                        "The message was skipped: by a seek or a purge, manually, or because the group started at a later offset.";
                     case REMOVED ->
-                        "Retention deleted the message before the group consumed it. To prevent this, increase the retention or, for queue groups, set the topic's keep_unsettled.";
+                        "Retention, a purge or a trim deleted the message before the group consumed it. To keep messages longer, increase the retention or, for queue groups, set the topic's keep_unsettled.";
                     case DEAD -> "The message is dead, and its dead letter is no longer retained.";
                     case READY, LEASED, DELAYED, BLOCKED, PARKED, PREPARED ->
                         throw new IllegalArgumentException(end + " is not a final state");

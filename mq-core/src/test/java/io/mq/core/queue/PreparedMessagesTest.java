@@ -112,4 +112,17 @@ class PreparedMessagesTest extends QueueFixture {
 
         await().until(() -> checkpoint().rows(Transactors.LAST).isEmpty());
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transactionIsDecidedAfterItsMessageWasPurged(boolean isCommit) throws IOException {
+        publish(Records.record("held"));
+        prepare(receive(1), "result");
+        Trims.trim(fixture.broker(), TOPIC, 1);
+        fixture.restart();
+
+        decide(isCommit);
+
+        assertThat(texts(receive(5))).isEqualTo(isCommit ? List.of("result") : List.of());
+    }
 }

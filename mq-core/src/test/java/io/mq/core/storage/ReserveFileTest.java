@@ -57,4 +57,13 @@ class ReserveFileTest {
         reserve.releaseForRecovery();
         assertThat(disk.exists(FILE)).isFalse();
     }
+
+    @Test
+    void trimReleasesTheSecondHalf() throws IOException {
+        fillDisk();
+        reserve.topicTrimmed();
+
+        assertThat(reserve.adjust(1)).isTrue();
+        assertThat(disk.size(FILE)).isZero();
+    }
 }

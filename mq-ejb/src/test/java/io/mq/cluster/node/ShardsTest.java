@@ -23,6 +23,7 @@ import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.PurgeOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -314,6 +315,32 @@ class ShardsTest {
         RecordBatch batch = RecordBatch.of(List.of(record("numbered")));
         batch.stampProducer(7, epoch, sequence);
         return broker(nodeId).batchPublisher().publish("numbered", OptionalInt.of(partition), batch, Optional.empty());
+    }
+
+    @Test
+    void purgeReachesAllShardsAndFreesTheDiskOfEveryReplica() {
+        create("n1", "purged");
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            publish("n1", "purged", partition, "one").join();
+        }
+
+        assertThat(broker("n2")
+                        .queues()
+                        .purges()
+                        .trim(
+                                "purged",
+                                OptionalInt.empty(),
+                                StartPosition.LATEST,
+                                new PurgeOptions(false, Optional.empty())))
+                .succeedsWithin(SOON)
+                .satisfies(purged -> assertThat(purged.messages()).isEqualTo(PARTITIONS));
+
+        for (String node : NODES) {
+            assertThat(broker(node).caughtUp()).succeedsWithin(SOON);
+            assertThat(broker(node).topics().describe("purged").messages()).isZero();
+            await().atMost(SOON)
+                    .until(() -> broker(node).topics().describe("purged").bytes() == 0);
+        }
     }
 
     @Test

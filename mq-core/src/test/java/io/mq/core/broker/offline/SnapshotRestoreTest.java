@@ -34,6 +34,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.queue.Trims;
 import io.mq.core.state.LogGap;
 import io.mq.core.state.StateImage;
 import io.mq.core.storage.DataDirectory;
@@ -215,6 +216,27 @@ class SnapshotRestoreTest {
 
         assertThat(node.fetch("t", 0, 0)).containsExactly("promised");
         assertThat(printed()).contains("mq transaction list");
+    }
+
+    @Test
+    void trimmedMessagesAreNotRestored(@TempDir Path directory) throws IOException {
+        store.objects.clear();
+        try (BrokerFixture original =
+                SampleSnapshot.node(directory, new NioDisk()).withObjectStore(store)) {
+            Broker broker = original.start();
+            original.create("t", 1);
+            original.publish("t", "trimmed");
+            original.publish("t", "kept");
+            Trims.trim(broker, "t", 1);
+            String job = broker.snapshots().create(false).id();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> broker.snapshots().job(job).state() == SnapshotJob.State.SUCCEEDED);
+        }
+
+        restore("");
+
+        assertThat(node.start().topics().describe("t").messages()).isOne();
+        assertThat(node.fetch("t", 0, 1)).containsExactly("kept");
     }
 
     @Test

@@ -31,10 +31,12 @@ import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.Trims;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.state.AccessState;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.GroupOffsets;
+import io.mq.core.state.Logs;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
@@ -641,5 +643,27 @@ class OfflineRecoveryTest {
         recover();
 
         assertThat(receive.get()).hasSize(isLost ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m2-text", "no damage"})
+    void trimSurvivesRecoveryEvenAfterAGapInTheJournal(String place) throws IOException {
+        start();
+        publish("m0-text", "m1-text");
+        restart();
+        Readers.Checkpoint beforeTrim = new Readers.Checkpoint(node.store().load(), Set.of());
+        publish("m2-text", "m3-text");
+        Trims.trim(node.broker(), "orders", 3);
+        // A trim requests a checkpoint. Let it finish and then discard it, so that only the journal has the trim.
+        await().until(() ->
+                node.store().load().rows(Logs.LOGS).values().stream().anyMatch(log -> log.start() == 3));
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.of(beforeTrim);
+        damage(ROOT.resolve("journal"), place);
+
+        recover();
+
+        assertThat(node.broker().topics().describe("orders").messages()).isOne();
+        assertThat(read("orders", 3)).containsExactly("m3-text");
     }
 }

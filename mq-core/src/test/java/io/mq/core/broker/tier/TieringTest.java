@@ -8,6 +8,7 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.queue.Trims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -212,5 +213,15 @@ class TieringTest {
         assertThatThrownBy(() -> fixture.broker().shredder().shred("t").join())
                 .hasMessageContaining("no key protects them");
         assertHealthyAndComplete();
+    }
+
+    @Test
+    void trimDeletesTieredObjects() {
+        uploadAndEvict();
+
+        assertThat(Trims.trim(fixture.broker(), "t", 2).bytes()).isBetween(80_000L, 81_000L);
+
+        eventually(() -> objects().size() == 1);
+        assertThat(fixture.fetch("t", 0, 2)).startsWith(published.get(2));
     }
 }

@@ -10,6 +10,8 @@ import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.PurgeResponse;
+import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.Record;
 import io.mq.proto.RecordBatch;
 import io.mq.proto.Settlement;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Operations that delay or remove messages: scheduling, expiry, retention, deletion and a full disk. */
 final class LifetimeOperations {
@@ -179,7 +182,7 @@ final class LifetimeOperations {
         topic.owner().inParallel(THREADS, megabytes, choices, (i, own) -> topic.publish(i % topic.partitions(), batch));
     }
 
-    /** Deletes a topic while producers and readers use it. */
+    /** Deletes a topic, or trims and purges it, while producers and readers use it. */
     static void deletionUnderLoad(Application app, RandomChoices choices) {
         Topic topic = app.createTopic(
                 "",
@@ -188,11 +191,20 @@ final class LifetimeOperations {
         Record message = Topic.message(choices.bytes(choices.upTo(MEGABYTE)));
         String group = app.group("");
         int clients = 1 + choices.upTo(16);
+        boolean purges = choices.oneIn(2);
+        // FETCH asks for offset 0, which a purge makes invalid.
+        List<Reader> readers = Stream.of(Reader.values())
+                .filter(reader -> !purges || reader != Reader.FETCH)
+                .toList();
         app.recordStep("%d clients with messages of %d bytes in %d partitions"
                 .formatted(clients, message.getPayload().size(), topic.partitions()));
         app.inParallel(clients + 1, clients + 1, choices, (i, own) -> {
             if (i == clients) {
                 app.round().pause(Duration.ofMillis(own.upTo(2000)));
+                if (purges) {
+                    trimAndPurge(topic);
+                    return;
+                }
                 app.send(api -> api.grpc()
                         .deleteTopic(DeleteTopicRequest.newBuilder()
                                 .setName(topic.name())
@@ -205,11 +217,33 @@ final class LifetimeOperations {
             Application.ifPresent(() -> {
                 for (int step = 0; step < 8; step++) {
                     int partition = own.between(0, topic.partitions() - 1);
-                    Reader reader = own.oneOf(List.of(Reader.values()));
+                    Reader reader = own.oneOf(readers);
                     topic.publish(partition, message);
                     app.send(api -> reader.read(api, topic, partition, group, Duration.ofMillis(500)));
                 }
             });
         });
+    }
+
+    private static void trimAndPurge(Topic topic) {
+        Application app = topic.owner();
+        app.recordStep("trim and purge");
+        PurgeTopicRequest all =
+                PurgeTopicRequest.newBuilder().setTopic(topic.name()).build();
+        long end = app.call(topic::describe).getPartitions(0).getEndOffset();
+        PurgeTopicRequest half =
+                all.toBuilder().setPartition(0).setBeforeOffset(end / 2).build();
+        for (PurgeTopicRequest request : List.of(half, all)) {
+            PurgeResponse purged = app.call(api -> api.grpc().purgeTopic(request));
+            app.expect(api -> {
+                TopicDescription now = topic.describe(api);
+                return Promise.breachIf(
+                        purged.getPartitionsList().stream()
+                                .anyMatch(each ->
+                                        now.getPartitions(each.getPartition()).getStartOffset()
+                                                < each.getBeforeOffset()),
+                        topic.name() + " has purged messages again");
+            });
+        }
     }
 }
