@@ -40,13 +40,14 @@ function Edit({ settings, values, save }) {
     <//>`;
 }
 
-/** Without `save`, they can only be read. */
-export function SettingsCard({ settings, values, save }) {
+/** Without `save`, they can only be read. `values` are edited, and `effective` values are shown with their `sources`. */
+export function SettingsCard({ settings, values, effective = values, sources = {}, save }) {
   function shown(setting) {
-    const value = String(values[setting.name] ?? '');
-    return value
-      ? html`<strong><${Text} value=${new Map(setting.options).get(value) ?? value} /></strong>`
-      : html`<span class="muted">${unset(setting)}</span>`;
+    const value = String(effective[setting.name] ?? '');
+    const text = setting.format?.(Number(value)) ?? new Map(setting.options).get(value) ?? value;
+    return html`
+      ${value ? html`<strong><${Text} value=${text} /></strong>` : html`<span class="muted">${unset(setting)}</span>`}
+      ${sources[setting.name] && html`<span class="muted"> (${sources[setting.name]})</span>`}`;
   }
   const columns = [
     { label: 'Setting', cell: setting => setting.label },

@@ -10,11 +10,13 @@ import { SettingFields, SettingsCard } from '../../ui/settings.js';
 
 const YES_OR_NO = [['true', 'Yes'], ['false', 'No']];
 
+const limit = size => (size === 0 ? 'unlimited' : bytes(size));
+
 const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: 'Can grow, but not shrink. Keys then move.' };
 
 const CONFIG = [
   { name: 'retention', label: 'Retention', hint: 'How long messages are kept: 7d, 12h or forever.' },
-  { name: 'retentionBytes', label: 'Retention in bytes', hint: 'For each partition; 0 for no limit.' },
+  { name: 'retentionBytes', label: 'Retention in bytes', format: limit, hint: 'For each partition; 0 for no limit.' },
   {
     name: 'localRetention',
     label: 'Local retention',
@@ -22,7 +24,7 @@ const CONFIG = [
     hint: 'Moves older messages to the object store: 1h, or 0s for all full segments.',
   },
   { name: 'ttl', label: 'Time to live', hint: 'How long a message is delivered: 1h or forever.' },
-  { name: 'messageBytesMax', label: 'Largest message', hint: 'Bytes of key, payload and headers.' },
+  { name: 'messageBytesMax', label: 'Largest message', format: limit, hint: 'Bytes of key, payload and headers.' },
   { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
   { name: 'deleteSettled', label: 'Delete settled', options: YES_OR_NO, hint: 'Deletes messages that no group still needs.' },
   { name: 'validateCompressed', label: 'Validate compressed', options: YES_OR_NO, hint: 'Looks into each batch.' },
@@ -51,7 +53,8 @@ export function Settings({ topic, may }) {
   });
   return html`
     <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save}
-        values=${{ partitions: topic.partitions.length, ...topic.config }} />
+        values=${{ partitions: topic.partitions.length, ...topic.config }} sources=${topic.configSources}
+        effective=${{ partitions: topic.partitions.length, ...(topic.effectiveConfig ?? topic.config) }} />
     <${Card}>
       <div class="bar">
         <span class="muted">Created ${time(topic.createdAt)}</span>

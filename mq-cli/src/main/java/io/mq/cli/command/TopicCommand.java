@@ -125,8 +125,29 @@ public record TopicCommand(CliInvocation call) {
                                 "scheduled",
                                 "publishedPerSecond",
                                 "deliveredPerSecond")
-                        .fields(topic.object("config"))
+                        .fields(settingsOf(topic))
                         .table(topic.objects("partitions"), "partition", "startOffset", "endOffset", "bytes"));
+    }
+
+    /** Returns each effective value with its source. An older node reports only the topic's own values. */
+    private Json settingsOf(Json topic) {
+        Json sources = topic.object("configSources");
+        Json settings = sources.names().isEmpty() ? topic.object("config") : Json.empty();
+        for (String name : sources.names()) {
+            settings = settings.with(
+                    name, "%s (%s)".formatted(valueOf(topic.object("effectiveConfig"), name), sources.text(name)));
+        }
+        return settings;
+    }
+
+    private String valueOf(Json config, String name) {
+        if (!config.isNumber(name)) {
+            return config.find(name).orElse("off");
+        }
+        if (config.number(name) == 0) {
+            return "unlimited";
+        }
+        return call.shell().isOutputTerminal() ? Units.size(config.number(name)) : config.text(name);
     }
 
     @Command(

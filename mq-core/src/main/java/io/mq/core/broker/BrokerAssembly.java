@@ -355,6 +355,7 @@ final class BrokerAssembly {
                 encryption,
                 levels,
                 config.limits(),
+                config.topicDefaults(),
                 config.segmentBytes(),
                 objectStore.isPresent(),
                 platform.clock());

@@ -5,6 +5,7 @@ import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.ShardDataConfig;
+import io.mq.core.broker.topic.TopicDefaults;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.DeliverySettings;
 import io.mq.core.config.LimitSettings;
@@ -25,8 +26,10 @@ import java.time.Duration;
 public record BrokerConfig(
         Path dataDirectory,
         ShardDataConfig data,
-        DeliveryConfig delivery, Duration stallWarning,
+        DeliveryConfig delivery,
+        Duration stallWarning,
         Limits limits,
+        TopicDefaults topicDefaults,
         Connections.Config connections,
         BrokerMaintenance.Schedule maintenance,
         SnapshotConfig snapshots,
@@ -113,7 +116,9 @@ public record BrokerConfig(
                         configuration.get(LimitSettings.SUBSCRIPTIONS_MAX),
                         configuration.get(LimitSettings.GROUPS_MAX),
                         configuration.get(LimitSettings.GROUP_MEMBERS_MAX)),
-                configuration.get(DeliverySettings.STALL_WARNING),Limits.from(configuration),
+                configuration.get(DeliverySettings.STALL_WARNING),
+                Limits.from(configuration),
+                TopicDefaults.from(configuration),
                 Connections.Config.from(configuration),
                 BrokerMaintenance.Schedule.from(configuration),
                 SnapshotConfig.from(configuration),

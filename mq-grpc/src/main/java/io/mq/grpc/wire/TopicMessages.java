@@ -8,6 +8,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.proto.RetiredMasterKey;
 import io.mq.proto.ShredTopicResponse;
 import io.mq.proto.TopicSummary;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -63,13 +64,21 @@ public final class TopicMessages {
                 .setId(description.topic().id())
                 .setScheduled(description.scheduled())
                 .setConfig(toProto(description.topic().config()))
+                .setEffectiveConfig(toProto(description.effectiveConfig()))
                 .setCreatedAt(Times.toProto(description.topic().createdAt()))
                 .setMessages(description.messages())
                 .setBytes(description.bytes())
                 .setLocalBytes(description.localBytes())
                 .setTieredBytes(description.tieredBytes());
+        description
+                .configSources()
+                .forEach((name, source) -> response.putConfigSources(fieldName(name), source.toString()));
         description.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
         return response.build();
+    }
+
+    private static String fieldName(String camelCase) {
+        return camelCase.replaceAll("(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
     }
 
     private static io.mq.proto.PartitionDescription toProto(PartitionDescription partition) {

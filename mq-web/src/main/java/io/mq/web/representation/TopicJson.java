@@ -11,6 +11,7 @@ import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,6 +204,11 @@ public final class TopicJson {
             String name,
             int id,
             TopicSettings config,
+            TopicSettings effectiveConfig,
+
+            @Schema(description = "Where each value of effectiveConfig comes from: topic, broker or default")
+            Map<String, String> configSources,
+
             @Schema(format = "date-time") String createdAt,
             List<TopicPartition> partitions,
             long messages,
@@ -224,10 +230,14 @@ public final class TopicJson {
         }
 
         public static TopicDetails of(TopicDescription description, Optional<Traffic> rate) {
+            Map<String, String> sources = new LinkedHashMap<>();
+            description.configSources().forEach((name, source) -> sources.put(name, source.toString()));
             return new TopicDetails(
                     description.topic().name(),
                     description.topic().id(),
                     TopicSettings.of(description.topic().config()),
+                    TopicSettings.of(description.effectiveConfig()),
+                    sources,
                     description.topic().createdAt().toString(),
                     description.partitions().stream()
                             .map(p -> new TopicPartition(p.partition(), p.start(), p.end(), p.bytes()))

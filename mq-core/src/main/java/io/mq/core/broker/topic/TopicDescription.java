@@ -1,15 +1,18 @@
 package io.mq.core.broker.topic;
 
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Gauges;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A topic and the current size of its contents.
  *
  * @param scheduled the number of scheduled messages that are not due yet
  */
-public record TopicDescription(Topic topic, List<PartitionDescription> partitions, long scheduled) {
+public record TopicDescription(
+        Topic topic, List<PartitionDescription> partitions, long scheduled, TopicDefaults defaults) {
 
     /**
      * The offset range and size of one partition.
@@ -22,6 +25,16 @@ public record TopicDescription(Topic topic, List<PartitionDescription> partition
      */
     public record PartitionDescription(
             int partition, long start, long end, long bytes, long localBytes, long tieredBytes) {}
+
+    /** Returns the settings that apply on this node. Only the local retention can be empty, which means off. */
+    public TopicConfig effectiveConfig() {
+        return defaults.effective(topic.config());
+    }
+
+    /** Returns the source of each effective setting, by the setting's name in camel case. */
+    public Map<String, TopicDefaults.Source> configSources() {
+        return defaults.sources(topic.config());
+    }
 
     /** Returns the number of retained messages in all partitions. */
     public long messages() {

@@ -44,6 +44,7 @@ public final class Topics {
     private final EncryptionMaintenance encryption;
     private final FeatureLevelUpgrader levels;
     private final Limits limits;
+    private final TopicDefaults defaults;
     private final int segmentBytes;
     private final boolean hasObjectStore;
     private final InstantSource clock;
@@ -60,6 +61,7 @@ public final class Topics {
             EncryptionMaintenance encryption,
             FeatureLevelUpgrader levels,
             Limits limits,
+            TopicDefaults defaults,
             int segmentBytes,
             boolean hasObjectStore,
             InstantSource clock) {
@@ -70,6 +72,7 @@ public final class Topics {
         this.encryption = encryption;
         this.levels = levels;
         this.limits = limits;
+        this.defaults = defaults;
         this.segmentBytes = segmentBytes;
         this.hasObjectStore = hasObjectStore;
         this.clock = clock;
@@ -194,7 +197,7 @@ public final class Topics {
             }
         }
 
-        return new TopicDescription(topic, partitions, scheduled);
+        return new TopicDescription(topic, partitions, scheduled, defaults);
     }
 
     private static long localBytes(SegmentLog log) {
