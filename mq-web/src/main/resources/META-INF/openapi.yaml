@@ -399,6 +399,77 @@ paths:
         '416': { $ref: '#/components/responses/OutOfRange' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/scheduled:
+    get:
+      operationId: listScheduled
+      tags: [messages]
+      summary: "List or search scheduled messages, in order of due time"
+      description: |
+        A response may be empty and still have a cursor to continue from. `header.<name>=<value>` filters by header, as in a search.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/onlyPartition'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/text'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dueFrom'
+        - $ref: '#/components/parameters/dueUntil'
+        - $ref: '#/components/parameters/scheduledSince'
+        - $ref: '#/components/parameters/scheduledUntil'
+        - $ref: '#/components/parameters/cursor'
+        - $ref: '#/components/parameters/foundMax'
+        - $ref: '#/components/parameters/truncate'
+        - $ref: '#/components/parameters/encoding'
+      responses:
+        '200':
+          description: "The messages found by this request"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ScheduledList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/scheduled/cancel:
+    post:
+      operationId: cancelMatchingScheduled
+      tags: [messages]
+      summary: "Cancel the scheduled messages that match"
+      description: |
+        Takes the criteria of listScheduled. One request examines up to 20,000 messages, so repeat it with the same criteria until
+        the response has no cursor. A failed request may have cancelled some messages, and can be repeated.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/onlyPartition'
+        - $ref: '#/components/parameters/key'
+        - $ref: '#/components/parameters/text'
+        - $ref: '#/components/parameters/filter'
+        - $ref: '#/components/parameters/dueFrom'
+        - $ref: '#/components/parameters/dueUntil'
+        - $ref: '#/components/parameters/scheduledSince'
+        - $ref: '#/components/parameters/scheduledUntil'
+        - $ref: '#/components/parameters/cursor'
+        - name: all
+          in: query
+          description: "Must be true to cancel without any criteria"
+          schema: { type: boolean, default: false }
+        - name: dryRun
+          in: query
+          description: "Whether to only count the matching messages"
+          schema: { type: boolean, default: false }
+      responses:
+        '200':
+          description: "The counts of this request"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/CancelledMessages' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/scheduled/{scheduleId}:
     delete:
       operationId: cancelScheduled
@@ -409,7 +480,7 @@ paths:
         - name: scheduleId
           in: path
           required: true
-          description: "The scheduleId from the publish response"
+          description: "The scheduleId from the publish response or from listScheduled"
           schema: { type: string }
       responses:
         '204':
@@ -1838,6 +1909,26 @@ components:
       in: query
       description: "Only messages whose reason has exactly this pattern, as listed by reasons"
       schema: { type: string }
+    dueFrom:
+      name: dueFrom
+      in: query
+      description: "Only messages due at or after this time"
+      schema: { type: string, format: date-time }
+    dueUntil:
+      name: dueUntil
+      in: query
+      description: "Only messages due at or before this time"
+      schema: { type: string, format: date-time }
+    scheduledSince:
+      name: since
+      in: query
+      description: "Only messages published at or after this time"
+      schema: { type: string, format: date-time }
+    scheduledUntil:
+      name: until
+      in: query
+      description: "Only messages published at or before this time"
+      schema: { type: string, format: date-time }
     onlyPartition:
       name: partition
       in: query

@@ -21,7 +21,7 @@ function report(outcome) {
  * `action` gets the values, and may resolve to a sentence that says what it has done. What it rejects with is shown,
  * and the form keeps what was typed.
  */
-export function Form({ action, submit, tone = 'primary', onDone, onCancel, onInput, children }) {
+export function Form({ action, submit, dismiss = 'Cancel', tone = 'primary', onDone, onCancel, onInput, children }) {
   const [{ isBusy, problem }, setState] = useState({});
   async function send(event) {
     event.preventDefault();
@@ -45,7 +45,7 @@ export function Form({ action, submit, tone = 'primary', onDone, onCancel, onInp
       ${children}
       <${Failure} problem=${problem} />
       <div class="actions">
-        ${onCancel && html`<button type="button" onClick=${onCancel}>Cancel</button>`}
+        ${onCancel && html`<button type="button" onClick=${onCancel}>${dismiss}</button>`}
         <button type="submit" class=${tone} aria-disabled=${isBusy} onClick=${ignoreSecondClick}>${submit}</button>
       </div>
     </form>`;

@@ -45,15 +45,17 @@ export const time = orDash(instant => {
 /** The milliseconds, to append to `clock` or `time`. */
 export const millis = instant => `.${padded(new Date(instant).getMilliseconds(), 3)}`;
 
-/** Reads `15m` as that long ago, and a time without a zone as one of the browser's. Returns ISO 8601. */
-export function readTime(text) {
+/** Reads `15m` as that long ago or ahead, and a time without a zone as one of the browser's. Returns ISO 8601. */
+export function readTime(text, isAhead = false) {
+  const sign = isAhead && !/^-|ago$/.test(text.trim()) ? 1 : -1;
   const [, amount, unit] = /^-?(\d+) ?([dhms])(?: ago)?$/.exec(text.trim()) ?? [];
   const [, day, rest = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](.+))?$/.exec(text.trim()) ?? [];
-  const date = new Date(unit ? Date.now() - amount * SECONDS[unit] * 1000 : `${day}T${rest}`);
+  const date = new Date(unit ? Date.now() + sign * amount * SECONDS[unit] * 1000 : `${day}T${rest}`);
   // Browsers take the 30th of February for a day in March.
   const isDay = day && new Date(day).toJSON()?.startsWith(day);
   if (!(unit || isDay) || Number.isNaN(date.getTime())) {
-    throw new Error(`"${text}" is no time; write it like ${time(Date.now())}, or 15m for that long ago`);
+    const direction = isAhead ? 'from now' : 'ago';
+    throw new Error(`"${text}" is no time; write it like ${time(Date.now())}, or 15m for that long ${direction}`);
   }
   return date.toISOString();
 }

@@ -12,6 +12,7 @@ import io.mq.cli.command.GroupCommand;
 import io.mq.cli.command.MessageCommand;
 import io.mq.cli.command.OptionValues;
 import io.mq.cli.command.PublishCommand;
+import io.mq.cli.command.ScheduledCommand;
 import io.mq.cli.command.SnapshotCommand;
 import io.mq.cli.command.StatusCommand;
 import io.mq.cli.command.TailCommand;
@@ -41,6 +42,7 @@ final class CommandTree {
             TailCommand.class,
             TopicCommand.class,
             MessageCommand.class,
+            ScheduledCommand.class,
             GroupCommand.class,
             DeadLettersCommand.class,
             TransactionCommand.class,

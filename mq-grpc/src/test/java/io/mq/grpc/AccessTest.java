@@ -40,6 +40,7 @@ import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterUserRequest;
+import io.mq.proto.CancelMatchingScheduledRequest;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.CloseConnectionRequest;
 import io.mq.proto.CommitOffsetRequest;
@@ -75,6 +76,7 @@ import io.mq.proto.ListAuditEventsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQuotasRequest;
+import io.mq.proto.ListScheduledRequest;
 import io.mq.proto.ListTokensRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.ListTransactionsRequest;
@@ -226,6 +228,11 @@ class AccessTest {
                                 .build(),
                         AlterConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("q")
+                                .build(),
+                        ListScheduledRequest.newBuilder().setTopic(ORDERS).build(),
+                        CancelMatchingScheduledRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setAll(true)
                                 .build(),
                         CancelScheduledRequest.newBuilder().setTopic(ORDERS).build(),
                         TransactRequest.newBuilder().addPublishes(publish).build(),

@@ -12,10 +12,10 @@ import { explainMissing, stillMissing } from './missing.js';
 import { onPublished } from './publish.js';
 
 const FIELDS = [...BY_CONTENT, ...BY_PLACE];
-const NOTHING = { messages: [], scanned: 0 };
+const NOTHING = { messages: [], scanned: 0, unreadable: 0 };
 
 /** The node reads a bounded stretch for each request. This follows its cursor until another page is full. */
-function useSearch(topic, criteria) {
+export function useSearch(resource, criteria, toParameters = parametersOf) {
   const [state, setState] = useState({ ...NOTHING, isBusy: true });
   const running = useRef();
   async function search(from) {
@@ -26,15 +26,16 @@ function useSearch(topic, criteria) {
     let found = { ...from, problem: undefined };
     try {
       // "15m ago" has to stay the same time for as long as its cursor is followed.
-      const parameters = from.parameters ?? parametersOf(criteria);
+      const parameters = from.parameters ?? toParameters(criteria);
       do {
         setState({ ...found, isBusy: true });
         const next = found.cursor ? `&cursor=${encodeURIComponent(found.cursor)}` : '';
-        const target = `${path`topics/${topic}/messages`}?${parameters}&max=${PAGE_SIZE}${next}`;
+        const target = `${resource}?${parameters}&max=${PAGE_SIZE}${next}`;
         const page = await api.get(target, { signal });
         const messages = [...found.messages, ...page.messages];
         const missing = stillMissing(found.missing, page);
-        found = { ...page, parameters, messages, missing, scanned: found.scanned + page.scanned };
+        const unreadable = found.unreadable + (page.unreadable ?? 0);
+        found = { ...page, parameters, messages, missing, unreadable, scanned: found.scanned + page.scanned };
       } while (found.cursor && found.messages.length < wanted);
     } catch (problem) {
       found.problem = signal.aborted ? undefined : problem;
@@ -57,10 +58,20 @@ function useSearch(topic, criteria) {
   return { ...state, hasMore: Boolean(state.cursor || state.isStopped), again, stop, more: () => search(state) };
 }
 
+export const SearchProgress = ({ search: { messages, scanned, remaining, isBusy, hasMore, stop, more } }) => html`
+  <div class="bar">
+    <span class="muted" role="status" aria-busy=${isBusy}>
+      ${isBusy && 'Searching… '}${plural(messages.length, 'message')} found, ${count(scanned)} looked at
+      ${remaining > 0 && `, ${count(remaining)} to go`}
+    </span>
+    ${(isBusy || hasMore) && html`
+      <button class="small" onClick=${isBusy ? stop : more}>${isBusy ? 'Stop' : 'More'}</button>`}
+  </div>`;
+
 export function Browser({ topic, may, query }) {
   const criteria = criteriaIn(query, FIELDS);
-  const search = useSearch(topic.name, criteria);
-  const { messages, scanned, remaining, isBusy, hasMore, problem } = search;
+  const search = useSearch(path`topics/${topic.name}/messages`, criteria);
+  const { messages, isBusy, hasMore, problem } = search;
   const empty = Object.keys(criteria).length > 0
     ? html`<${Empty} title="No message matches">${explainMissing(search.missing)}<//>`
     : html`<${Empty} title="No messages yet" command="mq publish ${topic.name} hello" />`;
@@ -73,14 +84,7 @@ export function Browser({ topic, may, query }) {
       <${Card}>
         <${MessageTable} topic=${topic.name} messages=${messages} query=${query} hasFields
             empty=${!isBusy && !hasMore && !problem && empty} />
-        <div class="bar">
-          <span class="muted" role="status" aria-busy=${isBusy}>
-            ${isBusy && 'Searching… '}${plural(messages.length, 'message')} found, ${count(scanned)} looked at
-            ${remaining > 0 && `, ${count(remaining)} to go`}
-          </span>
-          ${(isBusy || hasMore) && html`
-            <button class="small" onClick=${isBusy ? search.stop : search.more}>${isBusy ? 'Stop' : 'More'}</button>`}
-        </div>
+        <${SearchProgress} search=${search} />
       <//>
     <//>`;
 }

@@ -12,12 +12,14 @@ import { figure, Table } from '../../ui/table.js';
 import { GroupList } from '../groups/list.js';
 import { Browser } from './browser.js';
 import { Publish } from './publish.js';
+import { Scheduled } from './scheduled.js';
 import { Settings } from './settings.js';
 import { Tail } from './tail.js';
 
 const TABS = [
   { name: 'messages', label: 'Messages', view: Browser, needs: 'consume' },
   { name: 'tail', label: 'Tail', view: Tail, needs: 'consume' },
+  { name: 'scheduled', label: 'Scheduled', view: Scheduled, needs: 'consume' },
   { name: 'traffic', label: 'Traffic', view: Traffic },
   { name: 'groups', label: 'Groups', view: GroupList },
   { name: 'settings', label: 'Settings', view: Settings },

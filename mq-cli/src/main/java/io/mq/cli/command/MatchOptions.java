@@ -9,7 +9,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options that select messages for {@code mq message search} and {@code mq tail}. */
+/** The options that select messages for {@code mq message search}, {@code mq tail} and {@code mq scheduled}. */
 final class MatchOptions {
 
     @Parameters(index = "0", paramLabel = "TOPIC")
@@ -19,25 +19,25 @@ final class MatchOptions {
             index = "1",
             paramLabel = "TEXT",
             arity = "0..1",
-            description = "Show only messages whose payload, key or headers contain this text, ignoring case.")
+            description = "Select only messages whose payload, key or headers contain this text, ignoring case.")
     private String text;
 
     @Option(
             names = {"--key", "-k"},
             paramLabel = "KEY",
-            description = "Show only messages with this key.")
+            description = "Select only messages with this key.")
     private String key;
 
     @Option(
             names = {"--header", "-H"},
             paramLabel = "NAME=VALUE",
-            description = "Show only messages with this header. NAME= matches any value.")
+            description = "Select only messages with this header. NAME= matches any value.")
     private List<Header> headers;
 
     @Option(
             names = "--filter",
             paramLabel = "SELECTOR",
-            description = "Show only messages that match this selector, such as \"total > 100\".")
+            description = "Select only messages that match this selector, such as \"total > 100\".")
     private String filter;
 
     @Option(
@@ -46,11 +46,16 @@ final class MatchOptions {
             description = "Use only this partition. Default: all partitions.")
     private Integer partition;
 
-    Route route(String resource) {
+    String topic() {
+        return topic;
+    }
+
+    Route route(Object... resource) {
         OptionValues.require(
                 text == null || !topic.matches("-\\d+"),
                 "use -n " + topic.replace("-", "") + " to set the number of messages");
-        Route route = Route.of("topics", topic, resource)
+        Route route = Route.of("topics", topic)
+                .below(resource)
                 .with("text", text)
                 .with("key", key)
                 .with("filter", filter)

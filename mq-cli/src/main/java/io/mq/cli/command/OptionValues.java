@@ -29,6 +29,9 @@ public final class OptionValues {
         }
     }
 
+    /** A time whose relative form, such as 2h, lies in the future. */
+    record DueTime(Instant time) {}
+
     record Header(String name, String value) {
 
         /** Parses kcat's {@code name=value} or curl's {@code name: value}. */
@@ -64,6 +67,7 @@ public final class OptionValues {
                 .registerConverter(Size.class, converter(text -> new Size(Units.parseSize(text))))
                 .registerConverter(Duration.class, converter(Units::parseDuration))
                 .registerConverter(Instant.class, converter(Units::parseTime))
+                .registerConverter(DueTime.class, converter(text -> new DueTime(Units.parseDueTime(text))))
                 .registerConverter(Header.class, converter(Header::parse))
                 .registerConverter(Encoding.class, converter(Encoding::named))
                 .registerConverter(PartitionAndOffset.class, converter(PartitionAndOffset::parse))

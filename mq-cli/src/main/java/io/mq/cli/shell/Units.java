@@ -75,12 +75,23 @@ public final class Units {
             Instant then = Instant.now().minus(parseDuration(text));
             return then.isBefore(Instant.EPOCH) ? Instant.EPOCH : then;
         }
+        return parseTimestamp(text, "an age");
+    }
+
+    /** Like {@link #parseTime}, but "90m" means in 90 minutes. */
+    public static Instant parseDueTime(String text) {
+        return DURATION_PATTERN.matcher(text).matches()
+                ? Instant.now().plus(parseDuration(text))
+                : parseTimestamp(text, "a delay");
+    }
+
+    private static Instant parseTimestamp(String text, String relativeForm) {
         try {
             return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "'%s' is neither a timestamp with a time zone (2026-01-31T12:00:00Z) nor an age (90m)"
-                            .formatted(text),
+                    "'%s' is neither a timestamp with a time zone (2026-01-31T12:00:00Z) nor %s (90m)"
+                            .formatted(text, relativeForm),
                     e);
         }
     }

@@ -1,7 +1,9 @@
 package io.mq.core.search;
 
+import io.mq.batch.EncodedHeaders;
 import io.mq.batch.Record;
 import io.mq.core.message.Place;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,5 +30,21 @@ public record Findings(
     }
 
     /** @param payloadBytes the stored size of the payload; the payload in {@code record} may be truncated */
-    public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {}
+    public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {
+
+        /** Returns a copy, so that a small record does not keep its whole batch on the heap. */
+        Hit detached(int payloadBytesMax) {
+            Record kept = new Record(
+                    record.key().map(key -> copy(key, key.remaining())),
+                    copy(record.payload(), Math.min(payloadBytes, payloadBytesMax)),
+                    record.headers() instanceof EncodedHeaders encoded ? encoded.copy() : record.headers());
+            return new Hit(place, appendTime, kept, payloadBytes);
+        }
+
+        private static ByteBuffer copy(ByteBuffer bytes, int length) {
+            return ByteBuffer.allocate(length)
+                    .put(bytes.slice(bytes.position(), length))
+                    .flip();
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package io.mq.core.search;
 
-import io.mq.batch.EncodedHeaders;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
@@ -184,20 +183,14 @@ final class Scan {
         }
     }
 
-    /** Adds a copy of the record to the results, so that a small record does not keep its whole batch on the heap. */
     private void keep(Place place, RecordBatch batch, Record record) {
-        int payloadBytes = record.payload().remaining();
-        Record kept = new Record(
-                record.key().map(key -> copy(key, key.remaining())),
-                copy(record.payload(), Math.min(payloadBytes, query.payloadBytesMax())),
-                record.headers() instanceof EncodedHeaders encoded ? encoded.copy() : record.headers());
-        hits.add(new Findings.Hit(place, Instant.ofEpochMilli(batch.appendTimeMillis()), kept, payloadBytes));
-        foundBytes += kept.heapBytes();
-    }
-
-    private static ByteBuffer copy(ByteBuffer bytes, int length) {
-        return ByteBuffer.allocate(length)
-                .put(bytes.slice(bytes.position(), length))
-                .flip();
+        Findings.Hit kept = new Findings.Hit(
+                        place,
+                        Instant.ofEpochMilli(batch.appendTimeMillis()),
+                        record,
+                        record.payload().remaining())
+                .detached(query.payloadBytesMax());
+        hits.add(kept);
+        foundBytes += kept.record().heapBytes();
     }
 }

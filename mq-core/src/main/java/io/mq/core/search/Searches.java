@@ -1,9 +1,11 @@
 package io.mq.core.search;
 
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.state.Catalog;
 import io.mq.core.state.StateView;
@@ -135,6 +137,30 @@ public final class Searches {
         });
     }
 
+    /** Returns the next page of matching scheduled messages. A page can be empty and still have a cursor. */
+    public CompletableFuture<SchedulePage<ScheduledMessage>> scheduled(
+            ScheduleQuery query, int messagesMax, int payloadBytesMax) {
+        return scanSchedule(query, scan -> scan.messages(messagesMax, payloadBytesMax));
+    }
+
+    /** Like {@link #scheduled}, but returns only the locations of the matches. */
+    public CompletableFuture<SchedulePage<Place>> scheduledPlaces(ScheduleQuery query) {
+        return scanSchedule(query, ScheduleScan::places);
+    }
+
+    private <T> CompletableFuture<T> scanSchedule(ScheduleQuery query, Function<ScheduleScan, T> step) {
+        Supplier<T> scan =
+                () -> step.apply(new ScheduleScan(state, context, topicOf(query.topic(), query.partition()), query));
+        // Retry, because a delay index can refer to a record shortly before that record is readable.
+        return admit(
+                searchPermits,
+                searching,
+                () -> Attempts.of(
+                        () -> CompletableFuture.supplyAsync(scan, searching),
+                        failure -> failure instanceof BrokerException e && e.reason() == Reason.NOT_LEADER,
+                        Failures::cause));
+    }
+
     /** Rejects new requests, and makes the tail requests that are waiting for messages return early. */
     public void drain() {
         isDraining = true;
@@ -147,11 +173,13 @@ public final class Searches {
             Query query,
             IntSupplier progress,
             Function<Topic, CompletableFuture<Findings>> work) {
-        return context.downloads().retry(() -> admit(permits, executor, query, work), progress);
+        return context.downloads()
+                .retry(
+                        () -> admit(permits, executor, () -> work.apply(topicOf(query.topic(), query.partition()))),
+                        progress);
     }
 
-    private CompletableFuture<Findings> admit(
-            Semaphore permits, Executor executor, Query query, Function<Topic, CompletableFuture<Findings>> work) {
+    private <T> CompletableFuture<T> admit(Semaphore permits, Executor executor, Supplier<CompletableFuture<T>> work) {
         requireServing();
         CompletableFuture<Void> upToDate = caughtUp.get();
         if (!permits.tryAcquire()) {
@@ -159,7 +187,7 @@ public final class Searches {
                             Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
                     .retryAfter(Duration.ofSeconds(1));
         }
-        return upToDate.thenComposeAsync(done -> work.apply(topicOf(query)), executor)
+        return upToDate.thenComposeAsync(done -> work.get(), executor)
                 .whenComplete((findings, failure) -> permits.release());
     }
 
@@ -169,10 +197,10 @@ public final class Searches {
         }
     }
 
-    private Topic topicOf(Query query) {
+    private Topic topicOf(String name, Optional<Integer> partition) {
         requireServing();
-        Topic topic = state.requireTopic(query.topic());
-        query.partition().ifPresent(partition -> Catalog.require(topic, partition));
+        Topic topic = state.requireTopic(name);
+        partition.ifPresent(number -> Catalog.require(topic, number));
         return topic;
     }
 

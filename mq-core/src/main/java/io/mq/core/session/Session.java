@@ -213,6 +213,10 @@ public final class Session {
         return new ClientsSession(this, broker.clients());
     }
 
+    public ScheduleSession schedule() {
+        return new ScheduleSession(this, broker);
+    }
+
     public WatchSession watch() {
         return new WatchSession(this, broker);
     }
@@ -393,11 +397,6 @@ public final class Session {
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability) {
         return publishBatch(topic, partition, batch, durability, Due.NOW);
-    }
-
-    public CompletableFuture<Void> cancelScheduled(String topic, String scheduleId) {
-        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        return broker.publisher().cancel(topic, scheduleId);
     }
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Tracks which scheduled messages in one side log are still pending, and when they are due.
@@ -262,6 +263,19 @@ public final class DelayIndex {
                 .limit(Math.min(max, Math.max(0, onHeap.size() - 1)))
                 .map(this::view)
                 .toList();
+    }
+
+    /** Visits each page that exists throughout the call. Holds the lock only while it copies a page. */
+    public void forEachPage(Consumer<PageView> visitor) {
+        for (Optional<PageView> page = pageAfter(-1);
+                page.isPresent();
+                page = pageAfter(page.get().number())) {
+            visitor.accept(page.get());
+        }
+    }
+
+    private synchronized Optional<PageView> pageAfter(long number) {
+        return Optional.ofNullable(pages.higherKey(number)).map(this::view);
     }
 
     private PageView view(long number) {

@@ -40,6 +40,8 @@ public final class Routing extends HandlerRegistry {
             MessageQueueServiceGrpc.getDecideTransactionMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getListTransactionsMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getForgetTransactionMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getListScheduledMethod().getFullMethodName(),
+            MessageQueueServiceGrpc.getCancelMatchingScheduledMethod().getFullMethodName(),
             MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
     private final Router router;

@@ -8,6 +8,7 @@ import io.mq.core.queue.LeasedBatch;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.ListedMessage;
 import io.mq.core.queue.MessagePlace;
+import io.mq.core.session.ScheduleSession.Cancelled;
 import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.flow.OutboundFlow;
@@ -18,11 +19,15 @@ import io.mq.grpc.wire.GroupMessages;
 import io.mq.grpc.wire.QueueMessages;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.grpc.wire.RecordMessages;
+import io.mq.grpc.wire.ScheduleMessages;
 import io.mq.grpc.wire.Times;
+import io.mq.proto.CancelMatchingScheduledRequest;
 import io.mq.proto.CancelScheduledResponse;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQueuedMessagesResponse;
+import io.mq.proto.ListScheduledRequest;
+import io.mq.proto.ListScheduledResponse;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
@@ -111,8 +116,12 @@ public final class QueueCalls {
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),
                 unaryHandler(
-                        (session, request) -> session.cancelScheduled(request.getTopic(), request.getScheduleId()),
+                        (session, request) -> session.schedule().cancel(request.getTopic(), request.getScheduleId()),
                         done -> CancelScheduledResponse.getDefaultInstance()));
+        methods.replace(MessageQueueServiceGrpc.getListScheduledMethod(), this::listScheduled);
+        methods.replace(
+                MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(),
+                unaryHandler(QueueCalls::cancelMatching, ScheduleMessages::toProto));
         return methods.build();
     }
 
@@ -157,6 +166,29 @@ public final class QueueCalls {
                         .list(request.getTopic(), request.getConsumerGroup(), BacklogMessages.request(request)),
                 BacklogMessages::bytes,
                 BacklogMessages::toProto);
+    }
+
+    private void listScheduled(ListScheduledRequest request, StreamObserver<ListScheduledResponse> caller) {
+        Session session = auth.currentSession();
+        responses.sendLarge(
+                caller,
+                () -> session.schedule()
+                        .list(
+                                ScheduleMessages.query(
+                                        request.getTopic(), request.getCriteria(), request.getPageToken()),
+                                ScheduleMessages.pageSize(request),
+                                Integer.MAX_VALUE),
+                ScheduleMessages::bytes,
+                ScheduleMessages::toProto);
+    }
+
+    private static CompletableFuture<Cancelled> cancelMatching(
+            Session session, CancelMatchingScheduledRequest request) {
+        return session.schedule()
+                .cancelMatching(
+                        ScheduleMessages.query(request.getTopic(), request.getCriteria(), request.getPageToken()),
+                        request.getAll(),
+                        request.getDryRun());
     }
 
     private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest request) {

@@ -66,15 +66,7 @@ public final class BacklogMessages {
         QueuedMessage.Builder response = QueuedMessage.newBuilder()
                 .setMessage(QueueMessages.toProto(listed.message()))
                 .setExplanation(toProto(listed.explanation()));
-        listed.original().map(RecordMessages::content).ifPresent(original -> {
-            response.getOriginalBuilder()
-                    .setPayload(original.getPayload())
-                    .putAllHeaders(original.getHeadersMap())
-                    .setUnknownFields(original.getUnknownFields());
-            if (original.hasKey()) {
-                response.getOriginalBuilder().setKey(original.getKey());
-            }
-        });
+        listed.original().map(RecordMessages::toRecord).ifPresent(response::setOriginal);
         return response.build();
     }
 

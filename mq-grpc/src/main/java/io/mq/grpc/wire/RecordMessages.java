@@ -167,6 +167,18 @@ public final class RecordMessages {
         return content;
     }
 
+    static io.mq.proto.Record toRecord(Record record) {
+        Message.Builder content = content(record);
+        var converted = io.mq.proto.Record.newBuilder()
+                .setPayload(content.getPayload())
+                .putAllHeaders(content.getHeadersMap())
+                .setUnknownFields(content.getUnknownFields());
+        if (content.hasKey()) {
+            converted.setKey(content.getKey());
+        }
+        return converted.build();
+    }
+
     /**
      * Wraps the encoded headers as protobuf unknown fields, to save memory. The client receives the same bytes as from
      * the {@code headers} map, but building that map would take several times as much heap.

@@ -56,7 +56,7 @@ public class SearchParameters {
     @Context
     private UriInfo uri;
 
-    Criteria toCriteria() {
+    static Criteria toCriteria(String key, String text, String filter, UriInfo uri) {
         return new Criteria(
                 EnumNames.given(key).map(StandardCharsets.UTF_8::encode),
                 PublishResource.headerParameters(uri),
@@ -68,7 +68,7 @@ public class SearchParameters {
         return new Query(
                 topic,
                 Optional.ofNullable(partition),
-                toCriteria(),
+                toCriteria(key, text, filter, uri),
                 max,
                 Objects.requireNonNullElse(truncate, Integer.MAX_VALUE),
                 cursor);

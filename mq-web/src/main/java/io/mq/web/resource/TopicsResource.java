@@ -135,15 +135,6 @@ public class TopicsResource {
                 session.deleteTopic(topic), deleted -> Response.noContent().build());
     }
 
-    @DELETE
-    @Path("{topic}/scheduled/{scheduleId}")
-    public CompletionStage<Response> cancelScheduled(
-            @PathParam("topic") String topic, @PathParam("scheduleId") String scheduleId) {
-        return responder.of(
-                session.cancelScheduled(topic, scheduleId),
-                cancelled -> Response.noContent().build());
-    }
-
     @POST
     @Path("{topic}/purge")
     @Consumes(MediaType.APPLICATION_JSON)

@@ -7,7 +7,6 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.UnscheduleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
@@ -19,7 +18,6 @@ import io.mq.core.state.Catalog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,24 +66,19 @@ public final class Publisher {
      * scheduled.
      */
     public CompletableFuture<Void> cancel(String topicName, String scheduleId) {
-        Place place = ScheduleId.parse(scheduleId);
-        PartitionId partition = place.log().main();
-        return shards.withTopic(
-                        topicName,
-                        topic -> partition.topicId() == topic.id() && partition.partition() < topic.partitions()
-                                ? shards.of(topic, partition.partition())
-                                        .journal()
-                                        .submit(new UnscheduleCommand(
-                                                partition, List.of(place), Optional.empty(), List.of()))
-                                : CompletableFuture.completedFuture(false))
-                .thenAccept(wasWaiting -> {
-                    if (!wasWaiting) {
-                        throw BrokerException.of(
-                                Reason.MESSAGE_NOT_FOUND,
-                                "no message %s is scheduled for topic '%s': it has already been appended to the topic or cancelled"
-                                        .formatted(scheduleId, topicName));
-                    }
-                });
+        return cancelAll(topicName, List.of(ScheduleId.parse(scheduleId))).thenAccept(cancelled -> {
+            if (cancelled == 0) {
+                throw BrokerException.of(
+                        Reason.MESSAGE_NOT_FOUND,
+                        "no message %s is scheduled for topic '%s': it has already been appended to the topic or cancelled"
+                                .formatted(scheduleId, topicName));
+            }
+        });
+    }
+
+    /** Cancels those of the messages that are still scheduled, and returns their number. */
+    public CompletableFuture<Integer> cancelAll(String topicName, List<Place> messages) {
+        return shards.withTopic(topicName, topic -> new ScheduleCanceller(shards, topic).cancel(messages));
     }
 
     public void requireWithinLimits(Topic topic, Record record) {

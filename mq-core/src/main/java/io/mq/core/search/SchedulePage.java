@@ -1,0 +1,16 @@
+package io.mq.core.search;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of one step through a topic's scheduled messages.
+ *
+ * @param matches in order of due time
+ * @param scanned the number of messages that this step examined
+ * @param remaining the number of messages left to examine
+ * @param unreadable the number of messages that this step skipped because they are damaged or malformed
+ * @param cursor the cursor for the next step; empty after the last step
+ */
+public record SchedulePage<T>(
+        List<T> matches, long scanned, long remaining, long unreadable, Optional<String> cursor) {}

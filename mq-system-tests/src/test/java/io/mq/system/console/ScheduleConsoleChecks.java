@@ -1,0 +1,43 @@
+package io.mq.system.console;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+
+/** The console tests for scheduled messages. {@link ConsoleIT} calls them on its node. */
+final class ScheduleConsoleChecks {
+
+    private ScheduleConsoleChecks() {}
+
+    static void searchAndCancel(Browser browser, Api api, String hostile, String hostileShown) throws IOException {
+        api.createTopic("mails");
+        Map.of("1h", "spring sale 1", "2h", "spring sale 2", "3d", "spring sale 3", "4d", hostile)
+                .forEach((delay, text) -> {
+                    String payload = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+                    api.call("POST", "topics/mails/messages", Map.of("payload", payload, "delay", delay));
+                });
+        browser.open("topics/mails/scheduled")
+                .sees("4 messages found", hostileShown)
+                .checkOnEachScreen("scheduled");
+
+        browser.use(ScreenProfile.WIDE_LIGHT)
+                .open("topics/mails/scheduled?text=sale&dueUntil=1d")
+                .sees("2 messages found");
+        browser.press("Cancel matches").sees("Cancel 2 scheduled messages?").check("cancel-scheduled");
+        browser.fill("Type mails to confirm", "mails")
+                .confirm("Cancel messages")
+                .sees("Cancelled 2 messages", "No scheduled message matches");
+
+        String id = Api.first(api.get("topics/mails/scheduled"), "messages")
+                .get("scheduleId")
+                .getAsString();
+        browser.open("topics/mails/scheduled?message=" + id)
+                .sees("Message " + id)
+                .check("scheduled-message");
+        browser.press("Cancel this message")
+                .confirm("Cancel message")
+                .sees("1 message found")
+                .seesNo("spring sale");
+    }
+}
