@@ -170,6 +170,11 @@ class ConsoleIT {
         browser.press("0:0").sees("Trace id " + trace);
     }
 
+    @Test
+    void purgeRemovesOnlyWhatItsDryRunShowed() throws IOException {
+        PurgeConsoleChecks.trimAndPurge(browser, api);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"WIDE_DARK", "NARROW_LIGHT"})
     void seekShowsDryRunBeforeMovingGroupInAllTopics(ScreenProfile screen) throws IOException {
