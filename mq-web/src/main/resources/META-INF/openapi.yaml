@@ -22,6 +22,7 @@ tags:
   - name: overview
   - name: node
   - name: cluster
+  - name: connections
   - name: transactions
   - name: snapshots
   - name: access
@@ -1327,6 +1328,86 @@ paths:
         '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/client-connections:
+    get:
+      operationId: listClientConnections
+      tags: [connections]
+      summary: "List the client connections of all nodes"
+      parameters:
+        - $ref: '#/components/parameters/pageSize'
+        - $ref: '#/components/parameters/pageToken'
+        - $ref: '#/components/parameters/order'
+        - name: prefix
+          in: query
+          description: "Only addresses that start with this text"
+          schema: { type: string }
+        - name: search
+          in: query
+          description: "Only connections with this text in their id, address, node, user, client, topics or groups"
+          schema: { type: string }
+        - name: sort
+          in: query
+          description: "The sort key; defaults to name, which is the address"
+          schema: { type: string, enum: [name, since, publishedPerSecond, deliveredPerSecond] }
+        - name: node
+          in: query
+          description: "Only connections to this node"
+          schema: { type: string }
+        - name: user
+          in: query
+          description: "Only connections of this user"
+          schema: { type: string }
+        - name: topic
+          in: query
+          description: "Only flows of this topic, and their connections"
+          schema: { type: string }
+        - name: group
+          in: query
+          description: "Only flows of this group, and their connections"
+          schema: { type: string }
+        - name: direction
+          in: query
+          description: "Only flows in this direction, and their connections"
+          schema: { type: string, enum: [publish, consume] }
+      responses:
+        '200':
+          description: One page of connections
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ClientConnectionList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/client-connections/{id}:
+    get:
+      operationId: describeClientConnection
+      tags: [connections]
+      summary: "Describe a client connection"
+      parameters:
+        - $ref: '#/components/parameters/connectionId'
+      responses:
+        '200':
+          description: The connection
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ClientConnection' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    delete:
+      operationId: closeClientConnection
+      tags: [connections]
+      summary: "Close a gRPC connection and stop its consumers"
+      parameters:
+        - $ref: '#/components/parameters/connectionId'
+      responses:
+        '204':
+          description: The connection closes within a second
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/transactions:
     get:
       operationId: listTransactions
@@ -1836,6 +1917,12 @@ components:
     password: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
   parameters:
+    connectionId:
+      name: id
+      in: path
+      required: true
+      description: "The connection's id, as listed"
+      schema: { type: string }
     Xid:
       name: xid
       in: path

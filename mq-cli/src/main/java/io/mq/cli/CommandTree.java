@@ -5,6 +5,7 @@ import io.mq.cli.command.BackupCommand;
 import io.mq.cli.command.CliInvocation;
 import io.mq.cli.command.ClusterCommand;
 import io.mq.cli.command.CompletionCommand;
+import io.mq.cli.command.ConnectionCommand;
 import io.mq.cli.command.ConsumeCommand;
 import io.mq.cli.command.ContextCommand;
 import io.mq.cli.command.DeadLettersCommand;
@@ -45,6 +46,7 @@ final class CommandTree {
             ScheduledCommand.class,
             GroupCommand.class,
             DeadLettersCommand.class,
+            ConnectionCommand.class,
             TransactionCommand.class,
             BackupCommand.class,
             SnapshotCommand.class,

@@ -243,6 +243,7 @@ public final class MqClient implements AutoCloseable {
     public static final class Builder {
 
         private final String target;
+        private String clientName = "";
         private Duration deadline = Duration.ofSeconds(10);
         private ChannelCredentials channelCredentials = InsecureChannelCredentials.create();
         private CallCredentials callCredentials;
@@ -264,6 +265,20 @@ public final class MqClient implements AutoCloseable {
 
         private Builder(String target) {
             this.target = Objects.requireNonNull(target, "target");
+        }
+
+        /**
+         * Names the application, such as {@code billing} or {@code billing/2.1}. Operators see the name in the list of
+         * connections and in generated consumer ids.
+         *
+         * @throws IllegalArgumentException unless the name has 1 to 64 printable ASCII characters and no space
+         */
+        public Builder clientName(String name) {
+            Arguments.require(
+                    name.matches("[!-~]{1,64}"),
+                    "clientName is '%s', expected 1 to 64 printable ASCII characters without spaces".formatted(name));
+            clientName = name;
+            return this;
         }
 
         /** Sets the timeout for each request, and for the first response on a stream. Default: 10 seconds. */
@@ -445,6 +460,7 @@ public final class MqClient implements AutoCloseable {
         private Transport.Config transportConfig() {
             return new Transport.Config(
                     target,
+                    clientName,
                     address -> target(List.of(address)),
                     Builder::resolvers,
                     isTls ? Optional.of(TlsFiles.read(authorities, certificateChain, privateKey)) : Optional.empty(),

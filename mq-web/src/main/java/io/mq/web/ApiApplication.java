@@ -6,6 +6,7 @@ import io.mq.web.representation.AccessText;
 import io.mq.web.representation.ClusterTable;
 import io.mq.web.request.BasePaths;
 import io.mq.web.resource.AccessResource;
+import io.mq.web.resource.ClientConnectionsResource;
 import io.mq.web.resource.ClusterResource;
 import io.mq.web.resource.DeadLettersResource;
 import io.mq.web.resource.FetchResource;
@@ -48,6 +49,7 @@ public class ApiApplication extends Application {
                 NodeResource.class,
                 ClusterResource.class,
                 ClusterTable.class,
+                ClientConnectionsResource.class,
                 SnapshotsResource.class,
                 TransactionsResource.class,
                 AccessResource.class,

@@ -2,7 +2,7 @@ import { usePolled } from '../../api/polling.js';
 import { mayOnCluster } from '../../api/rights.js';
 import { Opener } from '../../ui/dialog.js';
 import { ActionButton } from '../../ui/form.js';
-import { bytes, compact, count, plural, share, words } from '../../ui/format.js';
+import { bytes, compact, count, plural, share, span, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Card, Empty, Facts, Heading, Loaded, Notice } from '../../ui/parts.js';
 import { buttons, Table } from '../../ui/table.js';
@@ -31,8 +31,7 @@ export default function ClusterPage() {
       <div class="nodes">
         ${cluster.nodes.map(node => html`<${Node} key=${node.nodeId} node=${node} cluster=${cluster} />`)}
       </div>
-      <${cluster.clusterId ? Shards : Alone} cluster=${cluster} />
-      <${Memory} />`}
+      <${cluster.clusterId ? Shards : Alone} cluster=${cluster} />`}
     <//>`;
 }
 
@@ -68,7 +67,9 @@ function Node({ node, cluster }) {
         'gRPC': node.grpcAddress,
         'HTTP': node.httpAddress,
         'Version': node.version,
+        'Uptime': span(node.uptimeSeconds),
       }} />
+      ${node.memory && html`<${Memory} nodeId=${nodeId} shares=${node.memory} />`}
       ${cluster.nodes.length > 1 && mayOnCluster('alter') && html`
         <div class="bar">
           ${node.present && !node.draining && opener('Drain', Drain)}

@@ -2,6 +2,7 @@ package io.mq.cli.command;
 
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,6 +18,19 @@ public record ClusterCommand(CliInvocation call) {
             description = "Show nodes, disk usage, problems, shard leaders and replica lag.")
     void describe() {
         call.relay("GET", Route.of("cluster"), null);
+    }
+
+    @Command(
+            name = "nodes",
+            aliases = "memory",
+            description = "Show each node's uptime, addresses and memory by budget share.")
+    void nodes() {
+        List<Json> nodes = call.rest().get(Route.of("cluster")).objects("nodes");
+        call.show(
+                Json.of("nodes", nodes),
+                report -> nodes.forEach(node -> report.fields(
+                                node, "nodeId", "version", "uptimeSeconds", "grpcAddress", "httpAddress", "problems")
+                        .table(node.objects("memory"), "name", "usedBytes", "limitBytes", "refusals", "content")));
     }
 
     @Command(

@@ -39,7 +39,7 @@ final class ListOptions {
     }
 
     /** Converts a column heading to its JSON member name, for example LAG_SECONDS to lagSeconds. */
-    private static String member(String column) {
+    static String member(String column) {
         return column.matches("[a-z][a-zA-Z]*")
                 ? column
                 : Pattern.compile("[-_]([a-z])")

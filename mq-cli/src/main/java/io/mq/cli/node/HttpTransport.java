@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -28,6 +29,9 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
 
 /** Sends HTTP requests, each on a new connection, without retries and without following redirects. */
 final class HttpTransport {
+
+    static final String USER_AGENT =
+            "mq-cli/" + Objects.toString(HttpTransport.class.getPackage().getImplementationVersion(), "unpackaged");
 
     private static final int CONNECT_MILLIS_MAX = 5000;
 
@@ -80,6 +84,7 @@ final class HttpTransport {
                 new BasicClassicHttpRequest(method, target.server().getRawPath() + "/api/v1" + route.text());
         request.addHeader("Host", target.server().getRawAuthority());
         request.addHeader("Accept", accept);
+        request.addHeader("User-Agent", USER_AGENT);
         target.credentials().ifPresent(who -> request.addHeader("Authorization", who.authorization()));
         if (!method.equals("GET")) {
             byte[] bytes = body.getBytes(UTF_8);

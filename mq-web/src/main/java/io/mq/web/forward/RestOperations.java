@@ -30,6 +30,7 @@ final class RestOperations {
             route("history", Operation.LOCAL),
             route("events", Operation.LOCAL),
             route("cluster", Operation.LOCAL),
+            route("client-connections", Operation.LOCAL),
             route("access", Operation.LOCAL));
 
     private record Route(List<String> template, Function<List<String>, Operation> operation) {

@@ -2,9 +2,12 @@ package io.mq.web.representation;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.cluster.NodeResources;
 import io.mq.web.request.Required;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of the cluster. */
@@ -36,12 +39,19 @@ public final class ClusterJson {
             List<Shard> shards) {
 
         public static Cluster of(ClusterDescription cluster) {
+            return of(cluster, ClusterDescription.Node::addresses);
+        }
+
+        public static Cluster of(
+                ClusterDescription cluster, Function<ClusterDescription.Node, NodeAddresses> addressesOf) {
             return new Cluster(
                     cluster.clusterId().orElse(null),
                     cluster.coordinator().orElse(null),
                     cluster.featureLevel(),
                     cluster.featureLevelKnown(),
-                    cluster.nodes().stream().map(ClusterNode::of).toList(),
+                    cluster.nodes().stream()
+                            .map(node -> ClusterNode.of(node, addressesOf.apply(node)))
+                            .toList(),
                     cluster.shards().stream().map(Shard::of).toList());
         }
     }
@@ -71,20 +81,42 @@ public final class ClusterJson {
             @Schema(description = "The recent rate of messages that the node sends to consumers")
             Long deliveredPerSecond,
 
+            Long uptimeSeconds,
+            List<MemoryShare> memory,
+
             List<String> problems) {
 
-        static ClusterNode of(ClusterDescription.Node node) {
+        static ClusterNode of(ClusterDescription.Node node, NodeAddresses addresses) {
             return new ClusterNode(
                     node.nodeId(),
-                    orMissing(node.addresses().grpc()),
-                    orMissing(node.addresses().http()),
+                    orMissing(addresses.grpc()),
+                    orMissing(addresses.http()),
                     node.isPresent(),
                     node.isDraining(),
                     orMissing(node.version()),
                     orMissing(node.usableDiskBytes()),
                     node.delivery().map(Delivery::subscriptions).orElse(null),
                     node.delivery().map(Delivery::messagesPerSecond).orElse(null),
+                    node.resources().map(known -> known.uptime().toSeconds()).orElse(null),
+                    node.resources().map(MemoryShare::all).orElse(null),
                     node.problems());
+        }
+    }
+
+    /** A share of the memory budget. */
+    public record MemoryShare(
+            String name, String content, boolean heap, long limitBytes, long usedBytes, long refusals) {
+
+        public static List<MemoryShare> all(NodeResources resources) {
+            return resources.memory().stream()
+                    .map(share -> new MemoryShare(
+                            share.name(),
+                            share.content(),
+                            share.isOnHeap(),
+                            share.limitBytes(),
+                            share.usedBytes(),
+                            share.refusals()))
+                    .toList();
         }
     }
 

@@ -1,11 +1,14 @@
 package io.mq.web.resource;
 
+import io.mq.core.broker.Broker;
 import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.session.Session;
 import io.mq.web.representation.ClusterJson.Cluster;
 import io.mq.web.representation.ClusterJson.NewLeader;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -14,7 +17,10 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -28,11 +34,27 @@ public class ClusterResource {
     private Session session;
 
     @Inject
+    private Broker broker;
+
+    @Inject
     private Responder responder;
 
     @GET
-    public CompletionStage<Cluster> describe() {
-        return respond(session.describeCluster());
+    public CompletionStage<Cluster> describe(@Context HttpServletRequest request, @Context UriInfo uri) {
+        // A node outside a cluster advertises no addresses, so give those at which the caller reaches it.
+        NodeAddresses reached = new NodeAddresses(
+                broker.status().nodeId(),
+                NodeResource.reachable(
+                                broker.status().grpcAddresses(),
+                                request.getLocalAddr(),
+                                uri.getBaseUri().getHost())
+                        .orElse(""),
+                Objects.toString(uri.getBaseUri().getRawAuthority(), ""));
+        return responder.of(
+                session.describeCluster(),
+                cluster -> Cluster.of(
+                        cluster,
+                        node -> node.isPresent() && node.addresses().grpc().isEmpty() ? reached : node.addresses()));
     }
 
     @POST

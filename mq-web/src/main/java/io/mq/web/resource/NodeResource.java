@@ -5,10 +5,9 @@ import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.SocketAddresses.HostAndPort;
-import io.mq.core.memory.MemoryAccount;
-import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.representation.ClusterJson.MemoryShare;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -46,22 +45,6 @@ public class NodeResource {
     /** Statistics of the journal replay at the last start. */
     public record Recovery(long commands, long bytes, double milliseconds) {}
 
-    /** A share of the memory budget. */
-    public record MemoryShare(
-            String name, String content, boolean heap, long limitBytes, long usedBytes, long refusals) {
-
-        static MemoryShare of(MemoryAccount account) {
-            Share share = account.share();
-            return new MemoryShare(
-                    share.label(),
-                    share.content(),
-                    share.isOnHeap(),
-                    account.limit(),
-                    account.used(),
-                    account.refusals());
-        }
-    }
-
     public record Node(
             String nodeId,
             String version,
@@ -92,7 +75,7 @@ public class NodeResource {
                 status.replayableJournalBytes(),
                 status.usableDiskBytes(),
                 status.subscriptions(),
-                broker.memory().accounts().stream().map(MemoryShare::of).toList(),
+                MemoryShare.all(status.resources()),
                 show(status.health()),
                 status.warnings());
     }

@@ -55,6 +55,7 @@ public final class Transport {
      */
     public record Config(
             String target,
+            String clientName,
             UnaryOperator<String> targetOfAddress,
             BiFunction<String, AddressOrder, NameResolver.Factory> resolvers,
             Optional<TlsFiles> tls,
@@ -133,6 +134,7 @@ public final class Transport {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
+                .userAgent(UserAgent.of(config.clientName))
                 .keepAliveTime(config.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(config.keepAliveTimeout.toNanos(), TimeUnit.NANOSECONDS)
                 .maxInboundMessageSize(config.frameBytesMax)
