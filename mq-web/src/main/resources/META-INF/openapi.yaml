@@ -2034,7 +2034,7 @@ components:
     filter:
       name: filter
       in: query
-      description: "Only messages that match this selector"
+      description: "Only messages that match this selector on headers and JSON fields of the payload"
       schema: { type: string }
     cursor:
       name: cursor

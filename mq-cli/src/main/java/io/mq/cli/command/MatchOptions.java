@@ -37,7 +37,8 @@ final class MatchOptions {
     @Option(
             names = "--filter",
             paramLabel = "SELECTOR",
-            description = "Select only messages that match this selector, such as \"total > 100\".")
+            description = "Select only messages that match this selector on headers and JSON fields, such as"
+                    + " \"total > 100\" or \"items[*].sku = 'tea'\".")
     private String filter;
 
     @Option(

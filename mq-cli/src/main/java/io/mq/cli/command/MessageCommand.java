@@ -1,6 +1,7 @@
 package io.mq.cli.command;
 
 import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.MissingNames;
 import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.Search;
 import io.mq.cli.node.Route;
@@ -77,11 +78,13 @@ public record MessageCommand(CliInvocation call) {
                 .with("order", isOldestFirst ? "oldest" : null);
         List<Json> found = new ArrayList<>();
         AtomicLong scanned = new AtomicLong();
+        MissingNames missing = new MissingNames();
         boolean hasMore;
         try (Progress progress = new Progress(shell, "searched")) {
             hasMore = Search.run(call.rest(), query, count, page -> {
                 match.messagesOf(page)
                         .forEach(message -> found.add(call.isJson() ? message.toJson() : message.toRow()));
+                missing.add(page);
                 long done = scanned.addAndGet(page.number("scanned"));
                 progress.show(done, done, done + page.number("remaining"));
             });
@@ -92,6 +95,7 @@ public record MessageCommand(CliInvocation call) {
             call.list("messages", found, "No message matches.", "partition", "offset", "timestamp", "key", "payload");
         }
         shell.out().flush();
+        missing.report(shell);
         if (hasMore) {
             shell.printStatus("There may be more: raise --count.");
         }

@@ -1,5 +1,6 @@
 package io.mq.cli.command;
 
+import io.mq.cli.message.MissingNames;
 import io.mq.cli.message.Search;
 import io.mq.cli.message.Sink;
 import io.mq.cli.node.Route;
@@ -81,11 +82,14 @@ public final class TailCommand implements Runnable {
         Sink sink = print.sink(call);
         Route tail = match.route("tail").with("max", Search.PAGE_MESSAGES_MAX);
         Route next = tail.with("last", last == 0 ? null : last);
+        MissingNames missing = new MissingNames();
         do {
             call.shell().stop().check();
             Json page = call.rest().get(next);
             match.messagesOf(page).forEach(sink::accept);
             sink.flush();
+            missing.add(page);
+            missing.report(call.shell());
             if (page.has("unsearched")) {
                 call.shell()
                         .printStatus(

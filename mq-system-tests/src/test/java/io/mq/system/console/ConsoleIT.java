@@ -152,6 +152,16 @@ class ConsoleIT {
     }
 
     @Test
+    void payloadFieldsAreFilteredAndShownAsColumns() throws IOException {
+        new PayloadConsoleChecks(browser, api).jsonFieldsAreFilteredAndShownAsColumns();
+    }
+
+    @Test
+    void payloadIsDecodedAsProtobuf() throws Exception {
+        new PayloadConsoleChecks(browser, api).protobufIsDecoded(directory);
+    }
+
+    @Test
     void traceIdIsShownForMessagesAndDeadLetters() throws IOException {
         String trace = "0af7651916cd43dd8448eb211c80319c";
         api.createTopic("traced");
