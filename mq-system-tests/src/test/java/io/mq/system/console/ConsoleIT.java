@@ -356,6 +356,11 @@ class ConsoleIT {
     }
 
     @Test
+    void connectionIsFoundAndClosed() throws IOException {
+        ConnectionConsoleChecks.findAndClose(browser, api, admin.channel(server.grpcAddress()));
+    }
+
+    @Test
     void groupPageListsMembersAndEditsSettings() throws IOException {
         api.createTopic("idle");
         ManagedChannel channel = admin.channel(server.grpcAddress()).build();

@@ -1,0 +1,46 @@
+package io.mq.system.console;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.mq.proto.Message;
+import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.SubscribeRequest;
+import java.io.IOException;
+import java.util.Iterator;
+
+/** The tests of the connection pages, which {@link ConsoleIT} runs on its server. */
+final class ConnectionConsoleChecks {
+
+    private static final String USER_AGENT = "<b>packer</b>/2.1";
+
+    private ConnectionConsoleChecks() {}
+
+    static void findAndClose(Browser browser, Api api, ManagedChannelBuilder<?> builder) throws IOException {
+        api.createTopic("parcels");
+        api.publish("parcels", "one");
+        ManagedChannel channel = builder.userAgent(USER_AGENT).build();
+        try {
+            Iterator<Message> messages = MessageQueueServiceGrpc.newBlockingStub(channel)
+                    .subscribe(SubscribeRequest.newBuilder()
+                            .setTopic("parcels")
+                            .setConsumerGroup("packers")
+                            .build());
+            messages.next();
+            browser.open("connections").sees("packers (parcels)", USER_AGENT).checkOnEachScreen("connections");
+            browser.use(ScreenProfile.WIDE_LIGHT)
+                    .fill("Filter by any text", "packers")
+                    .sees("1 connection");
+            browser.press((String) browser.run("return document.querySelector('tbody a').textContent"));
+            browser.sees("Consume parcels packers 1", USER_AGENT).check("connection");
+            browser.press("Close connection").sees("other members of packers").check("connection-close");
+            browser.confirm("Close connection").sees("Publishes Consumes").seesNo("packers (parcels)");
+
+            assertThatThrownBy(messages::next).hasMessageContaining("an operator closed");
+        } finally {
+            channel.shutdownNow();
+        }
+        api.send("DELETE", "/api/v1/topics/parcels", "");
+    }
+}
