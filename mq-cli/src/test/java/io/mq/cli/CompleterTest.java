@@ -18,7 +18,7 @@ class CompleterTest extends WithRecordingNode {
             consume orders -g ''        | billing
             consume orders --group=b    | --group=billing
             group seek billing ''       | orders
-            group list --state s        | stuck
+            group list --state stu      | stuck
             backup save orders x        | :files
             """)
     void completesCommandsOptionsAndValues(String typed, String offered) {

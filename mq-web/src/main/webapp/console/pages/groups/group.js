@@ -12,12 +12,13 @@ import { OpenMessages, Why } from './delivery.js';
 import { Members, Progress } from './progress.js';
 import { Seek } from './seek.js';
 import { Settings } from './settings.js';
+import { Stall } from './stall.js';
 
 function tabsOf(group, topics) {
   const mayRead = topics.length > 0 && mayOnSome('topic', 'consume');
   return [
     { name: 'progress', label: 'Progress', view: Progress },
-    { name: 'members', label: `Members (${group.members.length})`, view: Members },
+    { name: 'members', label: `Members (${group.memberCount ?? group.members.length})`, view: Members },
     mayRead && group.ackMode === 'QUEUE' && { name: 'messages', label: 'Open messages', view: OpenMessages },
     mayRead && { name: 'why', label: 'Why not delivered?', view: Why },
     { name: 'settings', label: 'Settings', view: Settings },
@@ -40,6 +41,7 @@ export function Group({ name, tabName, query }) {
         <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
     <//>
     <${Loaded} from=${{ ...polled, data: group }}>${() => html`
+      ${group.stalls?.map(stall => html`<${Stall} name=${name} stall=${stall} />`)}
       ${group.problems.map(problem => html`<${Notice} text=${problem} />`)}
       <${Tabs} tabs=${tabs} base=${link`groups/${name}`} current=${tab.name} />
       <${tab.view} name=${name} group=${group} topics=${topics} may=${may} query=${query} />`}

@@ -5,7 +5,10 @@ import { Choice, Pager, SearchBox, useList } from '../../ui/list.js';
 import { Card, Empty, Loaded } from '../../ui/parts.js';
 import { sorted, Table } from '../../ui/table.js';
 
-const STATES = [['', 'Any state'], ...['active', 'waiting', 'stuck', 'idle'].map(state => [state, words(state)])];
+const STATES = [
+  ['', 'Any state'],
+  ...['active', 'waiting', 'stalled', 'stuck', 'idle'].map(state => [state, words(state)]),
+];
 const KINDS = [['', 'Any kind'], ['LOG', 'Log'], ['QUEUE', 'Queue']];
 const LAGS = [['', 'Any lag'], ...[1, 1000, 100_000].map(lag => [lag, `Lag of ${count(lag)} or more`])];
 

@@ -1,5 +1,5 @@
 import { withQuery } from '../../api/client.js';
-import { mayOnSome } from '../../api/rights.js';
+import { mayOnCluster, mayOnSome } from '../../api/rights.js';
 import { link } from '../../frame/router.js';
 import { Charts } from '../../ui/chart.js';
 import { deadLink, lagOf, lagTimeOf, quiet, topicLink } from '../../ui/figures.js';
@@ -48,24 +48,42 @@ const partitionColumns = group => [
 ];
 
 export const Progress = ({ name, group, topics }) => html`
-  <${Charts} subject=${{ group: name }} latest=${group} charts=${CHARTS} />
   ${group.topics.length > 0 && html`
     <${Card} title="Queues"><${Table} label="Queues" columns=${queueColumns(name)} rows=${group.topics} /><//>`}
   <${Card} title="Partitions">
     <${Table} label="Partitions" columns=${partitionColumns(name)} rows=${group.partitions}
         empty=${html`<${Empty} title="It has read nothing yet" command=${consume(name, topics)} />`} />
-  <//>`;
+  <//>
+  <${Charts} subject=${{ group: name }} latest=${group} charts=${CHARTS} />`;
+
+/** The API lists a consumer once for each of its topics. */
+function consumersOf(members) {
+  const consumers = new Map();
+  for (const member of members) {
+    const consumer = consumers.get(member.consumerId) ?? { ...member, topics: [] };
+    consumer.topics.push(member);
+    consumers.set(member.consumerId, consumer);
+  }
+  return [...consumers.values()];
+}
+
+const clientOf = ({ client, connection }) => (connection && mayOnCluster('describe')
+  ? html`<a href=${link`connections/${connection}`}><${Text} value=${client} /></a>`
+  : html`<${Text} value=${client} />`);
+
+const assignmentOf = ({ topic, partitions }) => html`<div>${topicLink(topic)} ${partitions.join(', ')}</div>`;
 
 const MEMBER_COLUMNS = [
   { label: 'Member', cell: member => html`<${Text} value=${member.consumerId} />` },
-  { label: 'Client', cell: member => html`<${Text} value=${member.client} />` },
-  TOPIC,
-  { label: 'Partitions', look: 'prose', cell: member => member.partitions.join(', ') || '–' },
+  { label: 'Client', cell: clientOf },
+  { label: 'User', look: 'minor', cell: member => html`<${Text} value=${member.user ?? '–'} />` },
+  { label: 'Version', look: 'minor short muted', cell: member => html`<${Text} value=${member.clientVersion ?? '–'} />` },
+  { label: 'Topics and partitions', look: 'prose', cell: member => member.topics.map(assignmentOf) },
   { label: 'Joined', look: 'muted', cell: member => time(member.joinedAt) },
 ];
 
 export const Members = ({ name, group, topics }) => html`
   <${Card}>
-    <${Table} label="Members" columns=${MEMBER_COLUMNS} rows=${group.members}
+    <${Table} label="Members" columns=${MEMBER_COLUMNS} rows=${consumersOf(group.members)}
         empty=${html`<${Empty} title="Nobody is connected" command=${consume(name, topics)} />`} />
   <//>`;

@@ -133,7 +133,7 @@ public record GroupCommand(CliInvocation call) {
                     String topic,
             @Option(
                             names = "--state",
-                            paramLabel = "active|waiting|stuck|idle",
+                            paramLabel = "active|waiting|stalled|stuck|idle",
                             description = "Show only groups in this state.")
                     String state,
             @Option(names = "--kind", paramLabel = "log|queue", description = "Show only groups of this kind.")
@@ -149,10 +149,13 @@ public record GroupCommand(CliInvocation call) {
                 .with("state", state)
                 .with("ackMode", kind == null ? null : kind.toUpperCase(Locale.ROOT))
                 .with("minLag", lagMin);
+        List<Json> groups = call.rest().list(route, "summaries");
         options.show(
                 call,
                 "groups",
-                call.rest().list(route, "summaries"),
+                call.isJson()
+                        ? groups
+                        : groups.stream().map(GroupHealth::withShownState).toList(),
                 "'mq consume TOPIC --group NAME' creates a group; --topic lists the groups that read a topic.",
                 "name",
                 "ackMode",
@@ -164,6 +167,11 @@ public record GroupCommand(CliInvocation call) {
                 "delayed",
                 "dead",
                 "topics");
+        if (!call.isJson()) {
+            // The causes go to standard error, so that scripts still read one line per group.
+            groups.forEach(
+                    group -> GroupHealth.stallLines(group.text("name"), group).forEach(call.shell()::printStatus));
+        }
     }
 
     @Command(
@@ -174,7 +182,15 @@ public record GroupCommand(CliInvocation call) {
         Json group = call.rest().get(Route.of("groups", name));
         call.show(
                 group,
-                report -> report.fields(group, "group", "state", "lag", "lagSeconds", "trend")
+                report -> report.fields(
+                                GroupHealth.withShownState(group),
+                                "group",
+                                "state",
+                                "lag",
+                                "lagSeconds",
+                                "trend",
+                                "memberCount")
+                        .lines(GroupHealth.stallLines(name, group))
                         .lines(group.texts("problems"))
                         .fields(group.object("settings"))
                         .table(
@@ -197,7 +213,16 @@ public record GroupCommand(CliInvocation call) {
                                 "lag",
                                 "lagSeconds",
                                 "consumerId")
-                        .table(group.objects("members"), "consumerId", "topic", "partitions", "joinedAt", "client"));
+                        .table(
+                                group.objects("members"),
+                                "consumerId",
+                                "topic",
+                                "partitions",
+                                "joinedAt",
+                                "client",
+                                "user",
+                                "clientVersion",
+                                "connection"));
     }
 
     @Command(

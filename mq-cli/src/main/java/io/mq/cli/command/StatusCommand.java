@@ -17,10 +17,18 @@ public record StatusCommand(CliInvocation call) implements Runnable {
     public void run() {
         Json overview = call.rest().get(Route.of("overview"));
         Json health = overview.object("health");
+        long omitted = overview.number("attentionTotal")
+                - overview.objects("attention").size();
         call.show(
                 overview,
                 report -> report.lines(List.of(health.text("text")))
                         .table(overview.objects("attention"), "severity", "text")
+                        .lines(
+                                omitted > 0
+                                        ? List.of(
+                                                "%d more with less impact; 'mq group list --sort lag' shows all groups."
+                                                        .formatted(omitted))
+                                        : List.of())
                         .table(
                                 List.of(overview.object("totals")),
                                 "topics",

@@ -48,9 +48,9 @@ final class BrokerGauges implements Gauges {
     private static final long TIMEOUT_SECONDS = 2;
 
     /** How long a sample waits for the lag of filtered groups, if searches keep the scan from starting. */
-private static final long SCAN_WAIT_MILLIS = 250;
+    private static final long SCAN_WAIT_MILLIS = 250;
 
-private final Shards shards;
+    private final Shards shards;
     private final Topics topics;
     private final Groups groups;
     private final TransactionMonitor transactions;
@@ -116,8 +116,10 @@ private final Shards shards;
 
     @Override
     public List<GroupReading> groups(Set<String> names) {
-        groups.refreshStatistics(names).completeOnTimeout(null, SCAN_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
-Map<Place, Long> times = new HashMap<>();
+        groups.refreshStatistics(names)
+                .completeOnTimeout(null, SCAN_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        Map<Place, Long> times = new HashMap<>();
         List<GroupReading> readings = names.stream()
                 .flatMap(name -> find(name).stream())
                 .map(group -> read(group, times))
@@ -181,7 +183,8 @@ Map<Place, Long> times = new HashMap<>();
                 group.members().stream()
                         .map(member -> new NodeReport.Member(member.consumerId(), member.topic()))
                         .toList(),
-                group.problems(), group.stalls());
+                group.problems(),
+                group.stalls());
     }
 
     /**
@@ -195,8 +198,9 @@ Map<Place, Long> times = new HashMap<>();
                         .filter(name ->
                                 shards.coordinatorShard(name).leadership().isLeading())
                         .flatMap(name -> find(name).stream())
-                        .filter(group ->
-                                !group.members().isEmpty() || !group.problems().isEmpty() || !group.stalls().isEmpty())
+                        .filter(group -> !group.members().isEmpty()
+                                || !group.problems().isEmpty()
+                                || !group.stalls().isEmpty())
                         .collect(Collectors.toMap(GroupDescription::group, BrokerGauges::presenceOf)));
     }
 

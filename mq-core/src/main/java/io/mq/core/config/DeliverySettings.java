@@ -14,10 +14,14 @@ public final class DeliverySettings {
             SettingGroup.DAY,
             "How long a group member may leave messages waiting before its partitions are reassigned.");
 
-    public static final Setting<Duration> STALL_WARNING = GROUP.duration("mq.delivery.stall-warning","1m",Duration.ofSeconds(1),SettingGroup.DAY,
-"How long a group with consumers and waiting messages may make no progress before it is reported as stalled.");
+    public static final Setting<Duration> STALL_WARNING = GROUP.duration(
+            "mq.delivery.stall-warning",
+            "1m",
+            Duration.ofSeconds(1),
+            SettingGroup.DAY,
+            "How long a group with consumers and waiting messages may make no progress before it is reported as stalled.");
 
-public static final Setting<Duration> RELEASE_TIMEOUT = GROUP.duration(
+    public static final Setting<Duration> RELEASE_TIMEOUT = GROUP.duration(
             "mq.delivery.release-timeout",
             "30s",
             Duration.ofMillis(100),

@@ -28,18 +28,18 @@ public final class Attention {
     private static final Duration LAG_WARNING_THRESHOLD = Duration.ofMinutes(5);
 
     /** A lag of this many messages is a warning after a minute, unless it is falling. */
-private static final long LARGE_LAG = 1000;
+    private static final long LARGE_LAG = 1000;
 
     /**
      * A concern's weight is the number of affected messages. This factor applies if they are dead or their number is
      * growing, because waiting does not help.
      */
-private static final long WORSENING_FACTOR = 10;
+    private static final long WORSENING_FACTOR = 10;
 
-/** The factor for the messages of a group that has stopped although its consumers are running. */
-private static final long STOPPED_FACTOR = 100;
+    /** The factor for the messages of a group that has stopped although its consumers are running. */
+    private static final long STOPPED_FACTOR = 100;
 
-private final Sample sample;
+    private final Sample sample;
     private final List<Concern> concerns = new ArrayList<>();
 
     public Attention(Sample sample) {
@@ -127,10 +127,11 @@ private final Sample sample;
         Subject subject = Subject.ofGroup(group.name(), Optional.empty());
         List<String> problems = group.presence().problems();
         Lag lag = group.lag();
-long stoppedWeight = STOPPED_FACTOR * Math.max(1, lag.messages());
-Optional<Stall> stall = group.presence().stalls().stream().max(Comparator.comparingLong(Stall::messages));
-stall.ifPresent(worst -> concerns.add(new Concern(Severity.WARNING, Kind.GROUP_PROBLEM, stoppedWeight, () -> stallText(group.name(), worst), subject)));
-if (!problems.isEmpty()) {
+        long stoppedWeight = STOPPED_FACTOR * Math.max(1, lag.messages());
+        Optional<Stall> stall = group.presence().stalls().stream().max(Comparator.comparingLong(Stall::messages));
+        stall.ifPresent(worst -> concerns.add(new Concern(
+                Severity.WARNING, Kind.GROUP_PROBLEM, stoppedWeight, () -> stallText(group.name(), worst), subject)));
+        if (!problems.isEmpty()) {
             concerns.add(new Concern(
                     Severity.WARNING,
                     Kind.GROUP_PROBLEM,
@@ -139,11 +140,13 @@ if (!problems.isEmpty()) {
                     subject));
         }
         if (stall.isEmpty() && lag.ageMillis() >= LAG_INFO_THRESHOLD.toMillis()) {
-Lag.Trend trend = group.trend();
-boolean isPressing = lag.ageMillis() >= LAG_WARNING_THRESHOLD.toMillis() || (lag.messages() >= LARGE_LAG && trend != Lag.Trend.FALLING);
+            Lag.Trend trend = group.trend();
+            boolean isPressing = lag.ageMillis() >= LAG_WARNING_THRESHOLD.toMillis()
+                    || (lag.messages() >= LARGE_LAG && trend != Lag.Trend.FALLING);
             concerns.add(new Concern(
                     isPressing ? Severity.WARNING : Severity.INFO,
-                    Kind.LAG, lag.messages() * (trend == Lag.Trend.RISING ? WORSENING_FACTOR : 1),
+                    Kind.LAG,
+                    lag.messages() * (trend == Lag.Trend.RISING ? WORSENING_FACTOR : 1),
                     () -> lagText(group),
                     subject));
         }
@@ -157,17 +160,19 @@ boolean isPressing = lag.ageMillis() >= LAG_WARNING_THRESHOLD.toMillis() || (lag
         if (count > 0) {
             concerns.add(new Concern(
                     Severity.WARNING,
-                    Kind.DEAD_LETTERS, count * WORSENING_FACTOR,
+                    Kind.DEAD_LETTERS,
+                    count * WORSENING_FACTOR,
                     () -> "Group '%s' has %s in '%s'.".formatted(group, counted(count, noun), topic),
                     Subject.ofGroup(group, Optional.of(topic))));
         }
     }
 
     private static String stallText(String group, Stall stall) {
-return "Group '%s' is stalled with %s waiting: %s. %s".formatted(group, counted(stall.messages(), "message"), stall.description(), stall.advice(group));
-}
+        return "Group '%s' is stalled with %s waiting: %s. %s"
+                .formatted(group, counted(stall.messages(), "message"), stall.description(), stall.advice(group));
+    }
 
-private static String lagText(GroupSample group) {
+    private static String lagText(GroupSample group) {
         String trendText = switch (group.trend()) {
             case RISING -> ", and the lag is growing";
             case FALLING -> ", and catching up";

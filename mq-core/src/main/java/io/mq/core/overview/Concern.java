@@ -31,7 +31,10 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         DEAD_LETTERS,
         LAG;
 
-Kind rank() { return this == DEAD_LETTERS || this == LAG ? GROUP_PROBLEM : this; } }
+        Kind rank() {
+            return this == DEAD_LETTERS || this == LAG ? GROUP_PROBLEM : this;
+        }
+    }
 
     /** The node, group or topic that a concern is about. */
     public record Subject(Optional<String> node, Optional<String> group, Optional<String> topic) {

@@ -18,8 +18,8 @@ public record GroupSample(
         List<QueueStatistics> queues) {
 
     public enum State {
-/** The group has at least one {@link Stall}. */
-STALLED,
+        /** The group has at least one {@link Stall}. */
+        STALLED,
         /** The group has at least one reported problem. */
         STUCK,
         /** The group has members or leased messages, or has made progress recently. */
@@ -28,11 +28,15 @@ STALLED,
         WAITING,
         IDLE;
 
-/** Returns the value for the API, where a stalled group is stuck, because generated clients reject new values. */
-public State reported() { return this == STALLED ? STUCK : this; }
+        /** Returns the value for the API, where a stalled group is stuck, because generated clients reject new values. */
+        public State reported() {
+            return this == STALLED ? STUCK : this;
+        }
 
-public boolean matches(State wanted) { return this == wanted || reported() == wanted; }
-}
+        public boolean matches(State wanted) {
+            return this == wanted || reported() == wanted;
+        }
+    }
 
     /** @param before a reading from up to a minute ago, used to compute the trend */
     public record Partition(Gauges.PartitionReading now, Gauges.PartitionReading before, double consumedPerSecond) {
@@ -64,7 +68,11 @@ public boolean matches(State wanted) { return this == wanted || reported() == wa
                 new NodeReport.Presence(
                         presence.members().stream()
                                 .filter(member -> isKept.test(member.topic()))
-                                .toList(), problems, presence.stalls().stream().filter(stall -> isKept.test(stall.topic())).toList()),
+                                .toList(),
+                        problems,
+                        presence.stalls().stream()
+                                .filter(stall -> isKept.test(stall.topic()))
+                                .toList()),
                 partitions.stream()
                         .filter(partition -> isKept.test(partition.now.topic()))
                         .toList(),
@@ -126,7 +134,10 @@ public boolean matches(State wanted) { return this == wanted || reported() == wa
         return count;
     }
 
-    public State state() { if (!presence.stalls().isEmpty()) { return State.STALLED; }
+    public State state() {
+        if (!presence.stalls().isEmpty()) {
+            return State.STALLED;
+        }
         if (!presence.problems().isEmpty()) {
             return State.STUCK;
         }

@@ -1,12 +1,12 @@
 package io.mq.core.overview;
 
-import java.util.Optional;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The local statistics that a node sends to the other nodes. For compatibility between versions, new fields must be
@@ -37,14 +37,18 @@ public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> gr
                                             group.getValue().members,
                                             member -> out.add(member.consumerId).add(member.topic))
                                     .addAll(group.getValue().problems, out::add));
-out.addAll(groups.entrySet().stream().filter(group -> !group.getValue().stalls.isEmpty()).toList(),
-group -> out.add(group.getKey()).addAll(group.getValue().stalls, stall -> stall.pack(out)));
+                    out.addAll(
+                            groups.entrySet().stream()
+                                    .filter(group -> !group.getValue().stalls.isEmpty())
+                                    .toList(),
+                            group -> out.add(group.getKey()).addAll(group.getValue().stalls, stall -> stall.pack(out)));
                 })
                 .array();
     }
 
     public static NodeReport decode(byte[] bytes) {
-        ByteBuffer source = ByteBuffer.wrap(bytes); Unpacker in = new Unpacker(source);
+        ByteBuffer source = ByteBuffer.wrap(bytes);
+        Unpacker in = new Unpacker(source);
         Map<Integer, Traffic> traffic = new HashMap<>();
         for (int rest = in.nextInt(); rest > 0; rest--) {
             traffic.put(in.nextInt(), new Traffic((double) in.nextLong(), (double) in.nextLong()));
@@ -54,13 +58,18 @@ group -> out.add(group.getKey()).addAll(group.getValue().stalls, stall -> stall.
             groups.put(
                     in.nextText(),
                     new Presence(
-                            in.nextList(() -> new Member(in.nextText(), in.nextText())), in.nextList(in::nextText), List.of())); }
-// The report of a 0.3.0 node ends here.
-for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
-String name = in.nextText();
-List<Stall> stalls = in.nextList(() -> Stall.unpack(in)).stream().flatMap(Optional::stream).toList();
-groups.computeIfPresent(name, (key, group) -> new Presence(group.members, group.problems, stalls));
-}
+                            in.nextList(() -> new Member(in.nextText(), in.nextText())),
+                            in.nextList(in::nextText),
+                            List.of()));
+        }
+        // The report of a 0.3.0 node ends here.
+        for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
+            String name = in.nextText();
+            List<Stall> stalls = in.nextList(() -> Stall.unpack(in)).stream()
+                    .flatMap(Optional::stream)
+                    .toList();
+            groups.computeIfPresent(name, (key, group) -> new Presence(group.members, group.problems, stalls));
+        }
         return new NodeReport(traffic, groups);
     }
 }

@@ -41,7 +41,7 @@ public record Stall(
                 "%1$s blocks the later messages with its key",
                 "'mq group why %1$s %2$s %3$s' shows its state. Retry it with 'mq group free', or drop it with 'mq group skip'."),
         FAILING(
-                "every attempt fails, for example for %1$s",
+                "every attempt fails or times out, for example for %1$s",
                 "'mq group why %1$s %2$s %3$s' shows the failure. Check the consumers and the services that they call."),
         SELECTOR(
                 "every member has a selector, and none takes %1$s",
@@ -62,7 +62,7 @@ public record Stall(
             this.advice = advice;
         }
 
-        /** Returns the spelling that the APIs and the metrics use. */
+        /** Returns the spelling that the APIs use. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -143,11 +143,14 @@ public final class Dispatchers {
     }
 
     /** Returns whether each of a group's streams for a topic has a selector. */
-public boolean allHaveSelectors(String group, String topic) {
-return streams(group).map(member -> member.request).filter(request -> request.topic().equals(topic)).noneMatch(request -> request.selection().selector().isAll());
-}
+    public boolean allHaveSelectors(String group, String topic) {
+        return streams(group)
+                .map(member -> member.request)
+                .filter(request -> request.topic().equals(topic))
+                .noneMatch(request -> request.selection().selector().isAll());
+    }
 
-/** Returns the number of open streams and waiting receive calls. */
+    /** Returns the number of open streams and waiting receive calls. */
     public synchronized int count() {
         return members;
     }

@@ -140,7 +140,8 @@ class SamplerTest {
                         "g",
                         new NodeReport.Presence(
                                 List.of(new NodeReport.Member("c", "t"), new NodeReport.Member("c", "u")),
-                                List.of("it hangs"), List.of())));
+                                List.of("it hangs"),
+                                List.of())));
         reports = Map.of("n2", NodeReport.decode(report.encoded()));
 
         assertThat(sampleAfter(0).groups().get(0))
@@ -178,29 +179,33 @@ class SamplerTest {
 
     @Test
     void stalledAndGrowingGroupsRankAboveAbandonedOnes() {
-setLag("abandoned", 2, 86_400);
-setLag("growing", 5_000, 210);
-setLag("stalled", 4_000, 90);
-step();
-setLag("growing", 10_000, 240);
-Stall stall = new Stall(Stall.Cause.NOT_COMMITTING, "t", 0, 7, "c", 4_000, Instant.EPOCH);
-NodeReport report = new NodeReport(Map.of(), Map.of("stalled", new NodeReport.Presence(List.of(), List.of(), List.of(stall))));
-reports = Map.of("n2", NodeReport.decode(report.encoded()));
+        setLag("abandoned", 2, 86_400);
+        setLag("growing", 5_000, 210);
+        setLag("stalled", 4_000, 90);
+        step();
+        setLag("growing", 10_000, 240);
+        Stall stall = new Stall(Stall.Cause.NOT_COMMITTING, "t", 0, 7, "c", 4_000, Instant.EPOCH);
+        NodeReport report = new NodeReport(
+                Map.of(), Map.of("stalled", new NodeReport.Presence(List.of(), List.of(), List.of(stall))));
+        reports = Map.of("n2", NodeReport.decode(report.encoded()));
 
-Sample sample = sampleAfter(2);
+        Sample sample = sampleAfter(2);
 
-assertThat(new Attention(sample).concerns()).extracting(concern -> concern.subject().group().orElseThrow()).containsExactly("stalled", "growing", "abandoned");
-assertThat(sample.groups()).flatMap(group -> group.presence().stalls()).containsExactly(stall);
-assertThat(new Attention(sample.restrictedTo(topic -> false, group -> true, true)).concerns()).isEmpty();
-}
+        assertThat(new Attention(sample).concerns())
+                .extracting(concern -> concern.subject().group().orElseThrow())
+                .containsExactly("stalled", "growing", "abandoned");
+        assertThat(sample.groups()).flatMap(group -> group.presence().stalls()).containsExactly(stall);
+        assertThat(new Attention(sample.restrictedTo(topic -> false, group -> true, true)).concerns())
+                .isEmpty();
+    }
 
-@Test
-void reportOfOlderNodeIsDecoded() {
-assertThat(NodeReport.decode(new byte[] {0, 0})).isEqualTo(new NodeReport(Map.of(), Map.of()));
-}
+    @Test
+    void reportOfOlderNodeIsDecoded() {
+        assertThat(NodeReport.decode(new byte[] {0, 0})).isEqualTo(new NodeReport(Map.of(), Map.of()));
+    }
 
-@Test
-void lagIsReportedAfterOneMinute() {
+    @Test
+    void lagIsReportedAfterOneMinute() {
         setLag("a", 5_000, 59);
         setLag("b", 1, 60);
         assertThat(new Attention(sampleAfter(0)).summary()).isEqualTo("All is well.");

@@ -14,6 +14,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.overview.Stall;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +121,21 @@ abstract class QueueFixture {
     void awaitCount(DeliveryState state, long count) {
         await().untilAsserted(() ->
                 assertThat(statistics().count(state)).as("%s", statistics()).isEqualTo(count));
+    }
+
+    List<Stall> stalls() {
+        return fixture.broker().groups().describe(GROUP).stalls();
+    }
+
+    /** Does some work and observes the group every 20 s, which is within a lease, for 100 s. */
+    List<Stall> stallsAfterRounds(IntConsumer work) {
+        for (int round = 0; round < 5; round++) {
+            fixture.passTime(Duration.ofSeconds(20));
+            fixture.passNanoTime(Duration.ofSeconds(20));
+            work.accept(round);
+            stalls();
+        }
+        return stalls();
     }
 
     Explanation explain(long offset) {

@@ -216,11 +216,16 @@ final class StatusCollector implements MultiCollector {
     }
 
     private void addGroups(List<MetricSnapshot> all) {
+        // This comes first, because its sample updates the lag of filtered groups.
+        all.add(lagInTime());
         GaugeSnapshot.Builder lag = GaugeSnapshot.builder()
                 .name("mq_group_lag_messages")
                 .help("Retained messages that the group has not committed or settled.");
         GaugeSnapshot.Builder members =
                 GaugeSnapshot.builder().name("mq_group_members").help("Current members.");
+        GaugeSnapshot.Builder stalled = GaugeSnapshot.builder()
+                .name("mq_group_stalled")
+                .help("1 while the group has consumers and waiting messages, but makes no progress.");
         QueueMetricSnapshots queues = new QueueMetricSnapshots();
         for (String name : broker.groups().names()) {
             try {
@@ -229,14 +234,14 @@ final class StatusCollector implements MultiCollector {
                 lagByTopic(group)
                         .forEach((topic, messages) ->
                                 lag.dataPoint(point(Labels.of("group", name, "topic", topic), (double) messages)));
-                members.dataPoint(
-                        point(Labels.of("group", name), group.members().size()));
+                members.dataPoint(point(Labels.of("group", name), group.memberCount()));
+                stalled.dataPoint(point(Labels.of("group", name), group.stalls().isEmpty() ? 0 : 1));
             } catch (BrokerException goneMeanwhile) {
                 // The group was deleted concurrently.
             }
         }
         all.add(lag.build());
-        all.add(lagInTime());
+        all.add(stalled.build());
         all.add(members.build());
         all.addAll(queues.build());
     }

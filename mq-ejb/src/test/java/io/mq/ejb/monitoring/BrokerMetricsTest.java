@@ -292,6 +292,7 @@ class BrokerMetricsTest {
                 .containsEntry("mq_group_lag_messages{group=\"billing\",topic=\"orders\"}", 2.0)
                 .containsEntry("mq_group_lag_messages{group=\"billing\",topic=\"returns\"}", 0.0)
                 .containsEntry("mq_group_lag_seconds{group=\"billing\",topic=\"returns\"}", 0.0)
+                .containsEntry("mq_group_stalled{group=\"billing\"}", 0.0)
                 .containsEntry("mq_group_members{group=\"billing\"}", 1.0);
 
         broker.groups().commit("billing", "orders", 0, 3, "").join();

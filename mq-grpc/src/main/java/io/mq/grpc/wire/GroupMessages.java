@@ -6,10 +6,12 @@ import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.overview.Stall;
 import io.mq.proto.AckMode;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.FetchOffsetsResponse;
 import io.mq.proto.GroupMember;
+import io.mq.proto.GroupStall;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,9 +25,11 @@ public final class GroupMessages {
                 .setConsumerGroup(group.group())
                 .setLag(group.lag())
                 .addAllProblems(group.problems())
+                .setMemberCount(group.memberCount())
                 .setAckMode(AckMode.valueOf(group.kind().name()))
                 .setSettings(toProto(group.settings()));
         group.queues().forEach(queue -> response.addQueues(BacklogMessages.toProto(queue)));
+        group.stalls().forEach(stall -> response.addStalls(toProto(group.group(), stall)));
         group.createdAt().map(Times::toProto).ifPresent(response::setCreatedAt);
         group.members().forEach(member -> response.addMembers(toProto(member)));
         group.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
@@ -36,6 +40,20 @@ public final class GroupMessages {
         FetchOffsetsResponse.Builder response = FetchOffsetsResponse.newBuilder();
         partitions.forEach(partition -> response.addPartitions(toProto(partition)));
         return response.build();
+    }
+
+    private static GroupStall toProto(String group, Stall stall) {
+        return GroupStall.newBuilder()
+                .setTopic(stall.topic())
+                .setCause(stall.cause().label())
+                .setDescription(stall.description())
+                .setAdvice(stall.advice(group))
+                .setSince(Times.toProto(stall.since()))
+                .setMessages(stall.messages())
+                .setPartition(stall.partition())
+                .setOffset(stall.offset())
+                .setConsumerId(stall.consumerId())
+                .build();
     }
 
     private static GroupMember toProto(MemberDescription member) {

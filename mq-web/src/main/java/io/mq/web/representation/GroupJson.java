@@ -16,6 +16,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.overview.GroupSample;
 import io.mq.web.representation.QueueJson.QueueTopic;
+import io.mq.web.representation.StallJson.GroupStall;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -93,12 +94,15 @@ public final class GroupJson {
             long leased,
             long delayed,
             long parked,
-            long dead) {
+            long dead,
+
+            @Schema(description = "Not empty if the group is stalled; its state is then stuck")
+            List<GroupStall> stalls) {
         static GroupSummary of(GroupSample group) {
             return new GroupSummary(
                     group.name(),
                     group.kind().name(),
-                    EnumNames.of(group.state()),
+                    EnumNames.of(group.state().reported()),
                     group.members(),
                     group.topics(),
                     group.lag().messages(),
@@ -108,7 +112,8 @@ public final class GroupJson {
                     group.count(DeliveryState.LEASED),
                     group.count(DeliveryState.DELAYED),
                     group.count(DeliveryState.PARKED),
-                    group.count(DeliveryState.DEAD));
+                    group.count(DeliveryState.DEAD),
+                    GroupStall.all(group.name(), group.presence().stalls()));
         }
     }
 
@@ -226,7 +231,13 @@ public final class GroupJson {
             Double lagSeconds,
 
             @Schema(ref = "Trend") String trend,
-            Double consumedPerSecond) {
+            Double consumedPerSecond,
+
+            @Schema(description = "Not empty if the group is stalled; its state is then stuck")
+            List<GroupStall> stalls,
+
+            @Schema(description = "The number of consumers; members has an entry per consumer and topic")
+            int memberCount) {
 
         /**
          * Combines a group's description with its statistics.
@@ -247,11 +258,15 @@ public final class GroupJson {
                     group.createdAt().map(Instant::toString).orElse(null),
                     GroupConfig.of(group.settings()),
                     group.queues().stream().map(QueueTopic::of).toList(),
-                    summary.map(GroupSummary::state).orElse(null),
+                    group.stalls().isEmpty()
+                            ? summary.map(GroupSummary::state).orElse(null)
+                            : EnumNames.of(GroupSample.State.STALLED.reported()),
                     summary.map(each -> group.lag() == 0 ? 0 : each.lagSeconds())
                             .orElse(null),
                     summary.map(GroupSummary::trend).orElse(null),
-                    summary.map(GroupSummary::consumedPerSecond).orElse(null));
+                    summary.map(GroupSummary::consumedPerSecond).orElse(null),
+                    GroupStall.all(group.group(), group.stalls()),
+                    group.memberCount());
         }
     }
 

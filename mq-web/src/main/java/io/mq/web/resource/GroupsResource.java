@@ -82,7 +82,8 @@ public class GroupsResource {
                     .stream()
                             .filter(group -> parameters.matches(group.name()))
                             .filter(group -> kind.isEmpty() || group.kind() == kind.get())
-                            .filter(group -> wantedState.isEmpty() || group.state() == wantedState.get())
+                            .filter(group ->
+                                    wantedState.isEmpty() || group.state().matches(wantedState.get()))
                             .filter(group ->
                                     group.lag().messages() >= minLag && group.count(DeliveryState.DEAD) >= minDead)
                             .toList();
@@ -94,9 +95,13 @@ public class GroupsResource {
     @Path("{group}")
     public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
         return barrier.readAsync(() -> {
-            GroupDescription description = session.describeGroup(group);
+            // The first description refuses a hidden or unknown group. The sample then updates a filtered group's lag.
+            GroupDescription before = session.describeGroup(group);
             return responder.of(
-                    session.watch().sample(), sample -> GroupDetails.of(description, sample.findGroup(group)));
+                    session.watch().sample(),
+                    sample -> GroupDetails.of(
+                            before.settings().filter().isEmpty() ? before : session.describeGroup(group),
+                            sample.findGroup(group)));
         });
     }
 

@@ -3,8 +3,8 @@ package io.mq.core.broker.group;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.StallDetector.Moment;
+import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.overview.Stall;
 import io.mq.core.overview.Stall.Cause;
@@ -39,7 +39,7 @@ final class QueueProgress implements StallDetector.Progress {
     /** A topic's counters at the start of a standstill. */
     private record Mark(long acknowledged, long dropped, long dead, Moment since) {}
 
-    private record Suspect(Cause cause, int partition, long offset) {}
+    private record Suspect(Cause cause, int partition, long offset, String consumerId) {}
 
     QueueProgress(StateView state, Dispatchers dispatchers, Duration threshold) {
         this.state = state;
@@ -119,8 +119,8 @@ final class QueueProgress implements StallDetector.Progress {
                             new Suspect(
                                     Cause.NOT_SETTLING,
                                     holding.oldest.partition().partition(),
-                                    holding.oldest.item().offset()),
-                            holding.oldest.lease().consumerId(),
+                                    holding.oldest.item().offset(),
+                                    holding.oldest.lease().consumerId()),
                             holding.since));
         }
 
@@ -129,7 +129,7 @@ final class QueueProgress implements StallDetector.Progress {
                     .filter(mark -> now.isAtLeastAfter(threshold, mark.since)
                             && now.isAtLeastAfter(group.settings().lease(), mark.since)
                             && expectsProgress())
-                    .flatMap(mark -> diagnose(mark).map(suspect -> stall(suspect, "", mark.since)));
+                    .flatMap(mark -> diagnose(mark).map(suspect -> stall(suspect, mark.since)));
         }
 
         private Optional<Suspect> diagnose(Mark mark) {
@@ -168,7 +168,7 @@ final class QueueProgress implements StallDetector.Progress {
                             .filter(log -> log.end() > backlog.next())
                             .isPresent())
                     .findFirst()
-                    .map(backlog -> new Suspect(cause, backlog.id().partition().partition(), backlog.next()));
+                    .map(backlog -> new Suspect(cause, backlog.id().partition().partition(), backlog.next(), ""));
         }
 
         /** Tests each partition's first message with a status. For a blocked message, the suspect is its blocker. */
@@ -179,7 +179,11 @@ final class QueueProgress implements StallDetector.Progress {
                             .map(item -> new Suspect(
                                     cause,
                                     backlog.id().partition().partition(),
-                                    item.behind().orElse(item.offset()))))
+                                    item.behind().orElse(item.offset()),
+                                    item.lease()
+                                            .filter(any -> status == Status.LEASED)
+                                            .map(Lease::consumerId)
+                                            .orElse(""))))
                     .findFirst();
         }
 
@@ -193,11 +197,17 @@ final class QueueProgress implements StallDetector.Progress {
             return Stream.of(states).mapToLong(queue::count).sum();
         }
 
-        private Stall stall(Suspect suspect, String consumerId, Moment since) {
+        private Stall stall(Suspect suspect, Moment since) {
             long waiting =
                     QueueStatistics.UNSETTLED.stream().mapToLong(queue::count).sum();
             return new Stall(
-                    suspect.cause, queue.topic(), suspect.partition, suspect.offset, consumerId, waiting, since.time());
+                    suspect.cause,
+                    queue.topic(),
+                    suspect.partition,
+                    suspect.offset,
+                    suspect.consumerId,
+                    waiting,
+                    since.time());
         }
     }
 }
