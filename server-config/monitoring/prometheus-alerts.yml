@@ -141,6 +141,14 @@ groups:
 
   - name: mq-groups
     rules:
+      - alert: MqGroupStalled
+        expr: max by (job, group) (mq_group_stalled) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has consumers and waiting messages, but makes no progress"
+          description: "'mq group describe {{ $labels.group }}' shows the likely cause and the next step."
+
       - alert: MqGroupFallingBehind
         expr: max by (job, group, topic) (mq_group_lag_messages > 1000 and deriv(mq_group_lag_messages[10m]) > 0)
         for: 30m

@@ -871,7 +871,7 @@ paths:
           schema: { type: string }
         - name: state
           in: query
-          description: "Only groups in this state"
+          description: "Only groups in this state; stalled selects the stuck groups that have stalls"
           schema: { $ref: '#/components/schemas/GroupState' }
         - name: ackMode
           in: query
@@ -2208,7 +2208,7 @@ components:
         deliveredBytes: { type: integer, format: int64 }
         deliveredPerSecond: { type: number, format: double }
         partitions: { type: array, items: { $ref: '#/components/schemas/TopicPartition' } }
-    GroupState: { type: string, enum: [stuck, active, waiting, idle] }
+    GroupState: { type: string, enum: [stuck, active, waiting, idle, stalled], description: "Only requests use stalled; responses say stuck" }
     Trend: { type: string, enum: [rising, steady, falling], description: "The trend of the lag, in messages, over the last minute" }
     Endpoints:
       type: object

@@ -61,6 +61,7 @@ class ConsoleIT {
     static void start() throws IOException {
         ServerOptions options = ServerOptions.in(directory)
                 .with("mq.limits.message-bytes-max", "8MiB")
+                .with("mq.delivery.stall-warning", "1s")
                 .with("mq.store.url", "file:" + Files.createDirectory(directory.resolve("store")))
                 .with("mq.limits.header-bytes-max", "4MiB");
         admin = SecuredDirectory.secure(options);
@@ -358,6 +359,11 @@ class ConsoleIT {
     @Test
     void connectionIsFoundAndClosed() throws IOException {
         ConnectionConsoleChecks.findAndClose(browser, api, admin.channel(server.grpcAddress()));
+    }
+
+    @Test
+    void groupPageExplainsStall() throws IOException {
+        GroupHealthChecks.run(browser, api, admin.channel(server.grpcAddress()).build());
     }
 
     @Test
