@@ -10,6 +10,7 @@ import { html } from '../../ui/html.js';
 import { PAGE_SIZE, Pager, SearchBox } from '../../ui/list.js';
 import { Card, Empty, Loaded, Text } from '../../ui/parts.js';
 import { download } from '../../ui/takeaway.js';
+import { ProtobufButton } from '../protobuf/choice.js';
 import { contentOf, draftOf, Editor } from './editor.js';
 import { Content, Panel } from './panel.js';
 import { MessageTable, placeOf } from './table.js';
@@ -58,17 +59,19 @@ export function QueuedMessages({ queue, total, query, actions, bulkActions, hint
             ${selected.length > 0 && html`<span>${selected.length} selected</span>${actionsFor(selected, 'selected')}`}
             ${selected.length === 0 && bulkActions}
             <${ActionButton} class="small" action=${() => exportAll(targetOf('export'), queue)}>Export<//>
+            <${ProtobufButton} topic=${queue.topic} look="small" />
           </div>
         </div>
         <${Loaded} from=${polled}>${list => html`
-          <${MessageTable} messages=${messages} query=${query} first=${actions && column} last=${EXPLAINING}
+          <${MessageTable} topic=${queue.topic} messages=${messages} query=${query}
+              first=${actions && column} last=${EXPLAINING}
               empty=${html`<${Empty} title=${list.nextPageToken ? 'None so far: try Next' : 'No such messages'} />`} />
           ${messages.length === 0 && !list.nextPageToken && !page && !polled.isStale && hint}
           <${Pager} query=${query} list=${list} />`}
         <//>
       <//>
       ${opened && html`
-        <${Opened} message=${opened}>
+        <${Opened} topic=${queue.topic} message=${opened}>
           ${actionsFor([opened], 'this message')}
           ${mayEdit && html`<${Opener} class="small" dialog=${Edit} with=${{ queue, message: opened }}>Edit<//>`}
         <//>`}
@@ -115,15 +118,15 @@ async function exportAll(target, { group, topic, state }) {
   download(`${group}-${topic}-${state}.ndjson`, lines);
 }
 
-const Opened = ({ message, children }) => html`
+const Opened = ({ topic, message, children }) => html`
   <${Panel} place=${placeOf(message)}>
     <div class="actions">${children}</div>
     <p class="muted"><${Text} value=${sentence(message.explanation.text)} /></p>
-    <${Content} message=${message} facts=${{ Attempts: count(message.explanation.attempts) }} />
+    <${Content} topic=${topic} message=${message} facts=${{ Attempts: count(message.explanation.attempts) }} />
     ${message.original && html`
       <details>
         <summary>Before it was edited</summary>
-        <div class="stack"><${Content} message=${message.original} /></div>
+        <div class="stack"><${Content} topic=${topic} message=${message.original} /></div>
       </details>`}
   <//>`;
 

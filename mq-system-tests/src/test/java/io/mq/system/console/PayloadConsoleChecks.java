@@ -1,12 +1,22 @@
 package io.mq.system.console;
 
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_BYTES;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_ENUM;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_FLOAT;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_INT32;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_INT64;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_MESSAGE;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_SFIXED64;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_SINT32;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_STRING;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_UINT64;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.openqa.selenium.Keys.SPACE;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -27,33 +37,33 @@ import org.openqa.selenium.WebElement;
 record PayloadConsoleChecks(Browser browser, Api api) {
 
     /** A field of the test's message, with its value in protobuf's text format and as the console shows it. */
-    private record Sample(String name, Type type, String typeName, String text, String shown) {}
+    private record Sample(String name, FieldDescriptorProto.Type type, String typeName, String text, String shown) {}
 
     private static final List<Sample> SAMPLES = List.of(
-            new Sample("id", Type.TYPE_UINT64, "", "18446744073709551615", "\"18446744073709551615\""),
-            new Sample("state", Type.TYPE_ENUM, ".shop.State", "PAID", "\"PAID\""),
-            new Sample("note", Type.TYPE_STRING, "", "'<b>tea</b>'", "\"<b>tea</b>\""),
-            new Sample("debt", Type.TYPE_INT64, "", "-9007199254740993", "\"-9007199254740993\""),
-            new Sample("delta", Type.TYPE_SINT32, "", "-3", "-3"),
-            new Sample("hash", Type.TYPE_SFIXED64, "", "-2", "\"-2\""),
-            new Sample("rate", Type.TYPE_FLOAT, "", "0.1", "0.1"),
-            new Sample("raw", Type.TYPE_BYTES, "", "'job'", "\"am9i\""),
-            new Sample("sizes", Type.TYPE_INT32, "", "[-1, 300]", "[ -1, 300 ]"),
+            new Sample("id", TYPE_UINT64, "", "18446744073709551615", "\"18446744073709551615\""),
+            new Sample("state", TYPE_ENUM, ".shop.State", "PAID", "\"PAID\""),
+            new Sample("note", TYPE_STRING, "", "'<b>tea</b>'", "\"<b>tea</b>\""),
+            new Sample("debt", TYPE_INT64, "", "-9007199254740993", "\"-9007199254740993\""),
+            new Sample("delta", TYPE_SINT32, "", "-3", "-3"),
+            new Sample("hash", TYPE_SFIXED64, "", "-2", "\"-2\""),
+            new Sample("rate", TYPE_FLOAT, "", "0.1", "0.1"),
+            new Sample("raw", TYPE_BYTES, "", "'job'", "\"am9i\""),
+            new Sample("sizes", TYPE_INT32, "", "[-1, 300]", "[ -1, 300 ]"),
             new Sample(
                     "at",
-                    Type.TYPE_MESSAGE,
+                    TYPE_MESSAGE,
                     ".google.protobuf.Timestamp",
                     "{seconds: 1 nanos: 5000}",
                     "\"1970-01-01T00:00:01.000005Z\""),
             new Sample(
                     "extra",
-                    Type.TYPE_MESSAGE,
+                    TYPE_MESSAGE,
                     ".google.protobuf.Struct",
                     "{fields {key: 'a' value {bool_value: true}}}",
                     "{ \"a\": true }"),
             new Sample(
                     "any",
-                    Type.TYPE_MESSAGE,
+                    TYPE_MESSAGE,
                     ".google.protobuf.Any",
                     "{type_url: 'x/shop.Order' value: '\\x08\\x07\\x78\\x01'}",
                     "{ \"@type\": \"x/shop.Order\", \"id\": \"7\", \"@unknownFields\": [ 15 ] }"));
