@@ -112,10 +112,10 @@ public final class Transactions implements StatePart {
     }
 
     public boolean hasPreparedOffset(String group, PartitionId partition) {
-return preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0;
-}
+        return preparedOffsets.of(new GroupOffset.Key(group, partition)) > 0;
+    }
 
-boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
+    boolean hasPreparedOffsetAbove(String group, PartitionId partition, long offset) {
         return hasPreparedOffset(group, partition)
                 && all().stream()
                         .flatMap(row -> row.parts().offsets().stream())

@@ -9,6 +9,7 @@ import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
+import io.mq.core.overview.Stall;
 import io.mq.core.state.StateImage;
 import io.mq.core.state.Transactions;
 import io.mq.core.state.Transactors;
@@ -67,6 +68,9 @@ class PreparedMessagesTest extends QueueFixture {
 
         assertThat(statistics().count(DeliveryState.PREPARED)).isOne();
         assertThat(explain(0).text()).contains(XID);
+        assertThat(stallsAfterRounds(round -> {}))
+                .extracting(Stall::cause)
+                .containsExactly(Stall.Cause.PREPARED_TRANSACTION);
         fixture.passTime(Duration.ofDays(8));
         await().until(() -> logStart(TOPIC) == 1);
 

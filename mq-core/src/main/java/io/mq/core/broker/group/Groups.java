@@ -1,6 +1,5 @@
 package io.mq.core.broker.group;
 
-import io.mq.core.delivery.LagScanner;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
@@ -10,6 +9,7 @@ import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.Attempts;
@@ -56,7 +56,9 @@ public final class Groups {
     private final Seeker seeker;
     private final Queues queues;
     private final GroupConfigurer configurer;
-    private final GroupLimiter limiter; private final LagScanner scanner; private final StallDetector stalls;
+    private final GroupLimiter limiter;
+    private final LagScanner scanner;
+    private final StallDetector stalls;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     public Groups(
@@ -68,7 +70,9 @@ public final class Groups {
             GroupSequencer sequencer,
             GroupLimiter limiter,
             GroupConfigurer configurer,
-            Queues queues, LagScanner scanner, StallDetector stalls) {
+            Queues queues,
+            LagScanner scanner,
+            StallDetector stalls) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
@@ -78,7 +82,9 @@ public final class Groups {
         this.seeker = new Seeker(shards, delivery, clock, sequencer);
         this.queues = queues;
         this.configurer = configurer;
-        this.limiter = limiter; this.scanner = scanner; this.stalls = stalls;
+        this.limiter = limiter;
+        this.scanner = scanner;
+        this.stalls = stalls;
     }
 
     public GroupConfigurer configurer() {
@@ -259,15 +265,16 @@ public final class Groups {
                 problems,
                 state.settings(group),
                 record.map(GroupRecord::createdAt),
-                statistics, List.of());
-return description.withStalls(stalls.check(description));
-}
+                statistics,
+                List.of());
+        return description.withStalls(stalls.check(description));
+    }
 
-/** Updates the lag of filtered groups and forgets deleted groups. Must be called before each sample. */
-public CompletableFuture<Void> refreshStatistics(Set<String> existing) {
-stalls.retain(existing);
-return scanner.advance();
-}
+    /** Updates the lag of filtered groups and forgets deleted groups. Must be called before each sample. */
+    public CompletableFuture<Void> refreshStatistics(Set<String> existing) {
+        stalls.retain(existing);
+        return scanner.advance();
+    }
 
     private List<MemberDescription> members(String group) {
         return state.settings(group).isQueue() ? queues.dispatchers().members(group) : subscriptions.members(group);
@@ -292,7 +299,7 @@ return scanner.advance();
         long start = log.start();
         long end = log.end();
         long uncommitted = Math.max(start, committed.map(GroupOffset::offset).orElse(start));
-long next = scanner.skip(group, topic.partition(partition), uncommitted);
+        long next = scanner.skip(group, topic.partition(partition), uncommitted);
         return new GroupPartition(
                 topic.name(),
                 partition,
@@ -335,7 +342,8 @@ long next = scanner.skip(group, topic.partition(partition), uncommitted);
                     return limiter.deleteEverywhere(group);
                 })
                 .thenApply(existed -> {
-                    subscriptions.groupDeleted(group); stalls.forget(group);
+                    subscriptions.groupDeleted(group);
+                    stalls.forget(group);
                     return existed;
                 });
     }
