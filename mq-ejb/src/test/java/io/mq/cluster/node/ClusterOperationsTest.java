@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.client.ClientDescription;
+import io.mq.core.broker.client.ClientInfo;
+import io.mq.core.broker.client.ClientListing;
+import io.mq.core.broker.client.Clients;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
@@ -272,6 +276,7 @@ class ClusterOperationsTest {
                         assertThat(node.isPresent()).isTrue();
                         assertThat(node.usableDiskBytes().orElse(0)).isPositive();
                         assertThat(node.problems()).isEmpty();
+                        assertThat(node.resources().orElseThrow().memory()).isNotEmpty();
                     });
                     assertThat(description.shards().get(0).replicas())
                             .allSatisfy(
@@ -289,6 +294,27 @@ class ClusterOperationsTest {
         String page = Files.readString(METRICS_PAGE);
         assertThat(names("\\| `(mq_\\w+)` \\|", page.substring(page.indexOf("## In a cluster"))))
                 .isEqualTo(names("# TYPE (mq_(?:cluster|shard)_\\w+) ", text));
+    }
+
+    @Test
+    void anyNodeListsAndClosesConnectionsAndNamesSilentNodes() throws IOException {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        ClientInfo client = cluster.node("n2")
+                .broker()
+                .clients()
+                .local()
+                .add("192.0.2.1:4000", () -> closed.complete(null))
+                .info();
+        Clients clients = cluster.node("n1").broker().clients();
+        cluster.stop("n3");
+
+        await().atMost(SOON).untilAsserted(() -> {
+            ClientListing listing = clients.list().join();
+            assertThat(listing.clients()).extracting(ClientDescription::info).containsExactly(client);
+            assertThat(listing.silentNodes()).containsExactly("n3");
+        });
+        assertThat(clients.disconnect(client)).succeedsWithin(SOON);
+        assertThat(closed).isDone();
     }
 
     private static String scrape(LocalCluster.Node node) throws IOException {

@@ -38,6 +38,9 @@ final class Examples {
     /** Matches the commands that need a prepared transaction, which the CLI cannot create. */
     private static final Pattern FOR_PREPARED = Pattern.compile("mq transaction (commit|rollback|forget) .*");
 
+    /** Matches the commands that need the id of an open connection. */
+    private static final Pattern FOR_CONNECTED = Pattern.compile("mq connection (describe|close) .*");
+
     private final TestShell mq;
     private final String url;
     private final Map<String, String> ids = new HashMap<>();
@@ -75,6 +78,10 @@ final class Examples {
         }
         if (FOR_PREPARED.matcher(line).matches()) {
             assertThat(result.failed(1)).contains("transaction");
+            return;
+        }
+        if (FOR_CONNECTED.matcher(line).matches()) {
+            assertThat(result.failed(1)).contains("is not open");
             return;
         }
         if (FOR_CLUSTERS.matcher(line).matches()) {
