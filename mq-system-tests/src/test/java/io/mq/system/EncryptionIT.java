@@ -15,6 +15,7 @@ import io.grpc.StatusRuntimeException;
 import io.mq.proto.DeliveryState;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.ListScheduledRequest;
 import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.Settlement.Action;
@@ -116,6 +117,11 @@ class EncryptionIT {
     private static void assertJobsAreKept(TestClient client) {
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
         assertThat(jobs.describeTopic().getScheduled()).isOne();
+        ListScheduledRequest scheduled =
+                ListScheduledRequest.newBuilder().setTopic(jobs.topic()).build();
+        assertThat(client.calls().listScheduled(scheduled).getMessagesList())
+                .extracting(each -> each.getRecord().getPayload().toStringUtf8())
+                .containsExactly(MARKER);
         assertThat(jobs.deadLetters(0).get(0).getPayload().toStringUtf8()).isEqualTo(MARKER);
         ListQueuedMessagesRequest dead = ListQueuedMessagesRequest.newBuilder()
                 .setTopic(jobs.topic())

@@ -12,10 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mq.proto.CancelMatchingScheduledRequest;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.DeliveryState;
 import io.mq.proto.Explanation;
 import io.mq.proto.GroupSettings;
+import io.mq.proto.ListScheduledRequest;
 import io.mq.proto.Message;
 import io.mq.proto.QueueFigures;
 import io.mq.proto.RedriveProgress;
@@ -314,6 +316,34 @@ abstract class QueuesContract extends TransactionsContract {
             queue.settle(List.of(messages.get(0), messages.get(2)), Action.ACK);
             queue.assertDrained(3, 0);
         }
+    }
+
+    @Test
+    void scheduledMessagesOfAllPartitionsAreListedAndCancelledThroughAnyNode() {
+        TestQueue wide = new TestQueue(queue.clients(), name + "-wide", name);
+        wide.clients().get().createTopic(wide.topic(), 6);
+        for (int partition = 0; partition < 6; partition++) {
+            for (String key : List.of("keep", "drop")) {
+                wide.publish(keyed(key).setPartition(partition).setDelay(millis((6L - partition) * HOUR_MILLIS)));
+            }
+        }
+        var cancel = CancelMatchingScheduledRequest.newBuilder().setTopic(wide.topic());
+        cancel.getCriteriaBuilder().setText("drop");
+        long cancelled = 0;
+        do {
+            var step = wide.calls().cancelMatchingScheduled(cancel.build());
+            cancelled += step.getCancelled();
+            cancel.setPageToken(step.getNextPageToken());
+        } while (!cancel.getPageToken().isEmpty());
+
+        assertThat(cancelled).isEqualTo(6);
+        ListScheduledRequest list =
+                ListScheduledRequest.newBuilder().setTopic(wide.topic()).build();
+        nodes().forEach(node -> soon().untilAsserted(
+                        () -> assertThat(wide.calls().listScheduled(list).getMessagesList())
+                                .extracting(each -> each.getRecord().getKey().toStringUtf8() + each.getPartition())
+                                .containsExactly("keep5", "keep4", "keep3", "keep2", "keep1", "keep0")));
+        assertThat(wide.describeTopic().getConfigSourcesMap()).containsEntry("keep_unsettled", "default");
     }
 
     @Test

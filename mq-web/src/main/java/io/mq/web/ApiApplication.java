@@ -15,6 +15,7 @@ import io.mq.web.resource.NodeResource;
 import io.mq.web.resource.OverviewResource;
 import io.mq.web.resource.PublishResource;
 import io.mq.web.resource.QueueResource;
+import io.mq.web.resource.ScheduleResource;
 import io.mq.web.resource.SearchResource;
 import io.mq.web.resource.SnapshotsResource;
 import io.mq.web.resource.TailResource;
@@ -40,6 +41,7 @@ public class ApiApplication extends Application {
                 TopicsResource.class,
                 PublishResource.class,
                 FetchResource.class,
+                ScheduleResource.class,
                 SearchResource.class,
                 TailResource.class,
                 OverviewResource.class,

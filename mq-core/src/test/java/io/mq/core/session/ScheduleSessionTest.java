@@ -170,11 +170,12 @@ class ScheduleSessionTest extends SessionFixture {
 
     @Test
     void largeMessagesEndAPageEarly() {
-        String large = "x".repeat(1_500_000);
+        String large = "x".repeat(900_000);
         schedule(1, large);
         schedule(2, large);
-        assertThat(page("", "", 10).matches()).hasSize(1);
-        assertThat(listFrom("")).hasSize(2);
+        schedule(3, large);
+        assertThat(page("", "", 10).matches()).hasSize(2);
+        assertThat(listFrom("")).hasSize(3);
     }
 
     @Test

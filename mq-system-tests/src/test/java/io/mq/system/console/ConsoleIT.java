@@ -108,7 +108,7 @@ class ConsoleIT {
         "topics/orders/messages?message=0:0, '\"id\": 12345678901234567890'",
         "topics/orders/tail, cocoa",
         "topics/orders/traffic, Next offset",
-        "topics/orders/settings, Retention Default",
+        "topics/orders/settings, Retention forever (default)",
         "groups?search=billing, Queue orders",
         "groups/billing, orders 1 1 0 0 0 0 1",
         "groups/billing/messages, coffee",
@@ -160,6 +160,11 @@ class ConsoleIT {
     @Test
     void payloadIsDecodedAsProtobuf() throws Exception {
         new PayloadConsoleChecks(browser, api).protobufIsDecoded(directory);
+    }
+
+    @Test
+    void scheduledMessagesAreFoundAndCancelled() throws IOException {
+        ScheduleConsoleChecks.searchAndCancel(browser, api, HOSTILE, HOSTILE_SHOWN);
     }
 
     @Test
@@ -502,7 +507,7 @@ class ConsoleIT {
                 .fill("User", "vera")
                 .fill("Password", "wrong");
         browser.keys(ENTER).sees("User or password is wrong");
-        signIn("vera").sees("Retention Default").reload().sees("vera", "Retention Default");
+        signIn("vera").sees("Retention forever (default)").reload().sees("vera", "Retention forever (default)");
         assertThat(browser.controls()).doesNotContain("Publish", "Messages", "Tail", "Edit settings", "Delete topic");
         browser.open("topics/inbox").focus("Publish");
         assertThat(browser.open("groups/billing").sees("Queues").controls()).doesNotContain("Seek");
