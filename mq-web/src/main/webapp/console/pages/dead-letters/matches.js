@@ -79,10 +79,14 @@ export function Preview({ queue, filter, next }) {
   const tally = useTally(queue, filter);
   const { data } = tally;
   useEffect(() => {
-    if (data?.total) {
-      const preview = html`<${Patterns} label="Matching reasons" rows=${data.patterns} />`;
-      openDialog(next, { queue, which: { ...filter, state: queue.state }, number: data.total, preview });
+    if (!data?.total) {
+      return undefined;
     }
+    const preview = html`<${Patterns} label="Matching reasons" rows=${data.patterns} />`;
+    const which = { ...filter, state: queue.state };
+    // Opening a dialog unmounts this one, which Preact does not allow during an effect.
+    const timer = setTimeout(() => openDialog(next, { queue, which, number: data.total, preview }));
+    return () => clearTimeout(timer);
   }, [data]);
   return html`
     <${Dialog} title=${data?.total === 0 ? 'No matching messages' : 'Counting the messages'}>
