@@ -70,15 +70,17 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
-    void deadLetterReasonStartsWithLastExceptionText() {
+    void deadLetterReasonHasLastExceptionAndItsRootCause() {
         admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(2)).join();
         publish("a");
         work(config(), message -> {
-            throw new IOException("no mail server" + "!".repeat(5 << 20));
+            throw new IOException("no mail server" + "!".repeat(5 << 20), new IOException("refused"));
         });
 
         eventually(() -> assertThat(settled).containsExactly("a DELAYED", "a DEAD"));
-        assertThat(explain(0).reason().orElseThrow()).startsWith("java.io.IOException: no mail server");
+        assertThat(explain(0).reason().orElseThrow())
+                .startsWith("java.io.IOException: no mail server")
+                .endsWith("caused by: java.io.IOException: refused");
         assertThat(explain(0).cause()).contains("attempts_exhausted");
     }
 

@@ -57,6 +57,19 @@ class SessionFailuresTest {
     }
 
     @Test
+    void listenersExceptionIsTheDeadLettersReason() throws Exception {
+        plain.createProducer().send(ORDERS, "a");
+        try (JMSContext failing = factory.createContext()) {
+            failing.createConsumer(ORDERS).setMessageListener(message -> {
+                throw new IllegalArgumentException("unpaid", new IOException("refused"));
+            });
+
+            assertThat(plain.createConsumer(new MqQueue("orders.dlq")).receive().getStringProperty("mq.dead.reason"))
+                    .endsWith("unpaid; caused by: java.io.IOException: refused");
+        }
+    }
+
+    @Test
     void workAfterATransactionManagersTimeoutDoesNotEscapeTheTransaction() throws Exception {
         plain.createProducer().send(ORDERS, "a");
         try (XAJMSContext context = factory.createXAContext()) {

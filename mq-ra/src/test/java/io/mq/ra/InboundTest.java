@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
 import io.mq.ra.FakeContainer.Mode;
 import io.mq.ra.inbound.MqActivationSpec;
@@ -61,6 +62,19 @@ class InboundTest extends WithAdapter {
         assertThat(container.deliveries.take()).isEqualTo("a#1");
         assertThat(container.deliveries.take()).isEqualTo("a#2");
         assertNoOrderIsLeft();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRANSACTED", "BEAN_MANAGED"})
+    void beansExceptionIsTheDeadLettersReason(Mode mode) throws Exception {
+        deploy(mode, delivery -> {
+            throw new Exception("unpaid", new IOException("refused"));
+        });
+
+        send(ORDERS, "a");
+
+        assertThat(outside.createConsumer(new MqQueue("orders.dlq")).receive().getStringProperty("mq.dead.reason"))
+                .endsWith("unpaid; caused by: java.io.IOException: refused");
     }
 
     @ParameterizedTest
