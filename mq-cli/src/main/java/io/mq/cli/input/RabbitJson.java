@@ -17,7 +17,7 @@ final class RabbitJson {
     private RabbitJson() {}
 
     static boolean matches(Json json) {
-        return json.has("payload_encoding") && json.has("payload");
+        return json.has("payload_encoding") || json.has("payload_bytes");
     }
 
     static Content read(Json json) {
@@ -38,6 +38,9 @@ final class RabbitJson {
     }
 
     private static byte[] payload(Json json) {
+        if (!json.has("payload")) {
+            throw new IllegalArgumentException("\"payload\" is missing");
+        }
         String encoding = json.text("payload_encoding");
         if (!encoding.matches("(?i)string|base64")) {
             throw new IllegalArgumentException("\"payload_encoding\" must be string or base64");

@@ -100,6 +100,7 @@ class InputMessagesTest {
             {KCAT,'headers':['a'],'payload':''} | must alternate
             {KCAT,'payload':null,'payload_error':'x'} | without -s
             {RABBIT,'payload':'jo','payload_encoding':'string'} | only 2 of 3 bytes
+            {RABBIT,'payload':'am9i'} | must be string or base64
             {EVENT,'data':1,'data_base64':''} | not both
             {'specversion':'1.0'} | needs "id"
             [{'payload':1},{'paylaod':2}] | message 2 (line 1): unknown

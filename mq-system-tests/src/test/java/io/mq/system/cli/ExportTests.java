@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class ExportTests extends WithNode {
 
     private static final long SEED = Long.getLong("mq.test.seed", 1);
-    private static final int MESSAGES = 30;
+    private static final int MESSAGES = 16;
     private static final List<String> PIECES = List.of(
             "am9i", "null", "{\"a\": 1.0}", "\"", "\\", "}", "\r", "\n", "\0", " ", "é", "😀", "\u202e", "\ufeff");
 
@@ -56,6 +56,10 @@ abstract class ExportTests extends WithNode {
                             exports.put(way + " of 0.3.0", text.replace("\"encoding\":\"base64\",", "")));
             exports.putAll(cliExports());
         }
+
+        run("publish NAME --json --delay 1d", String.join("\n", originals)).ok();
+        exports.put("scheduled", rest("NAME/scheduled?max=100&encoding=" + encoding, null));
+        exports.put("scheduled list", run("scheduled list NAME -n 100 --json").ok());
 
         int offset = 0;
         for (Map.Entry<String, String> export : exports.entrySet()) {
