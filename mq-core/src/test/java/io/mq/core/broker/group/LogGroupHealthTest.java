@@ -7,6 +7,7 @@ import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.Due;
@@ -36,11 +37,13 @@ class LogGroupHealthTest {
     private static final Header WANTED = new Header("wanted", "true");
     private static final Header OTHER = new Header("wanted", "false");
 
+    private final KnownLeadership leadership = new KnownLeadership();
     private BrokerFixture fixture;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        fixture = new BrokerFixture(directory);
+        leadership.update(true, Optional.empty());
+        fixture = new BrokerFixture(directory).ledBy(leadership);
         fixture.start();
         fixture.create("t", 2);
     }
@@ -171,6 +174,21 @@ class LogGroupHealthTest {
         assertThat(stallsAfterRounds(round -> {})).isNotEmpty();
         fixture.restart();
         assertThat(stallsAfterRounds(round -> {})).isEmpty();
+        join();
+
+        assertThat(describe().stalls()).isEmpty();
+    }
+
+    @Test
+    void timeBeforeFailoverDoesNotCount() {
+        join();
+        publish(0, 1, WANTED);
+        assertThat(stallsAfterRounds(round -> {})).isNotEmpty();
+
+        leadership.update(false, Optional.empty());
+        assertThat(describe().stalls()).isEmpty();
+        await().until(() -> describe().members().isEmpty());
+        leadership.update(true, Optional.empty());
         join();
 
         assertThat(describe().stalls()).isEmpty();
