@@ -14,7 +14,9 @@ class ClientConnectionRequestsTest extends RequestsThroughFollower {
 
     @Test
     void forwardedPublishesCountForOneClientOfTheFollower() {
-        publish(3);
+        for (int i = 0; i < 3; i++) {
+            call(201, "POST " + topic + "/messages", "{'payload': ''}");
+        }
 
         assertThat(leader.broker().clients().local().report()).singleElement().satisfies(client -> {
             assertThat(client.info().node())
