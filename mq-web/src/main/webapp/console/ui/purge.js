@@ -29,8 +29,8 @@ const LOSSES = [
 /** @param {PurgeResult} result */
 const removesAny = result => result.messages + result.groups.length + result.hiddenGroups > 0;
 
-/** @param {{name: string}} properties */
-export function PurgeTopic({ name }) {
+/** @param {{name: string, onPurged: () => void}} properties */
+export function PurgeTopic({ name, onPurged }) {
   const [extent, setExtent] = useState('all');
   /** @param {Record<string, string>} values */
   const requestOf = ({ partition, beforeOffset, beforeTime }) => ({
@@ -38,7 +38,7 @@ export function PurgeTopic({ name }) {
     body: { partition, beforeOffset, beforeTime: beforeTime && readTime(beforeTime) },
   });
   return html`
-    <${Purge} name=${name} requestOf=${requestOf}>
+    <${Purge} name=${name} requestOf=${requestOf} onPurged=${onPurged}>
       <p>This permanently deletes messages for all groups. The topic keeps its settings and groups.</p>
       <div class="fields">
         <${Field} name="extent" label="Delete" options=${EXTENTS} onValue=${setExtent} />
@@ -65,9 +65,10 @@ export function PurgeGroup({ name, topics }) {
 /**
  * Shows a dry run, and then removes only the messages that it covered.
  *
- * @param {{name: string, requestOf: (values: Record<string, string>) => PurgeRequest, children: unknown}} properties
+ * @param {{name: string, requestOf: (values: Record<string, string>) => PurgeRequest, onPurged?: () => void,
+ *     children: unknown}} properties
  */
-function Purge({ name, requestOf, children }) {
+function Purge({ name, requestOf, onPurged, children }) {
   const [shown, setShown] = useState(/** @type {PurgeRequest & {result: PurgeResult} | null} */ (null));
   const edits = useRef(0);
   /** @param {Record<string, string>} values */
@@ -90,6 +91,7 @@ function Purge({ name, requestOf, children }) {
       throw new Error(`that is another name; type ${name} to go on`);
     }
     const { messages } = await api.post(shown.target, { ...shown.body, plan: shown.result.plan });
+    onPurged?.();
     return `Removed ${plural(messages, 'message')} from ${name}`;
   }
   const canPurge = shown && removesAny(shown.result);

@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { path } from '../../api/client.js';
 import { usePolled } from '../../api/polling.js';
 import { useRights } from '../../api/rights.js';
@@ -28,12 +29,14 @@ const TABS = [
 export function Topic({ name, tabName, query }) {
   const polled = usePolled(path`topics/${name}`);
   const may = useRights({ topic: name });
+  // The tab starts over after a purge, so that it does not go on listing deleted messages.
+  const [purges, setPurges] = useState(0);
   const tabs = TABS.filter(({ needs }) => !needs || may?.('topic', needs));
   const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
   return html`
     <${Heading} title=${name} parent=${{ label: 'Topics', href: '#/topics' }}>
       ${polled.data && may?.('topic', 'delete') && html`
-        <${Opener} dialog=${PurgeTopic} with=${{ name }}>Purge<//>`}
+        <${Opener} dialog=${PurgeTopic} with=${{ name, onPurged: () => setPurges(purges + 1) }}>Purge<//>`}
       ${polled.data && may?.('topic', 'publish') && html`
         <${Opener} class="primary" dialog=${Publish} with=${{ topic: name }}>Publish<//>`}
     <//>
@@ -48,7 +51,7 @@ export function Topic({ name, tabName, query }) {
         'Scheduled': count(topic.scheduled),
       }} />
       <${Tabs} tabs=${tabs} base=${link`topics/${name}`} current=${tab.name} />
-      <${tab.view} topic=${topic} may=${may} query=${query} />`}
+      <${tab.view} key=${purges} topic=${topic} may=${may} query=${query} />`}
     <//>`;
 }
 

@@ -21,6 +21,7 @@ final class PurgeConsoleChecks {
         browser.focus("Delete").keys(Keys.END).fill("First offset to keep", "1").press("Dry run");
         browser.sees("would remove 1 message and keep 2", "Loses unread").check("trim-topic");
         confirm(browser, "Removed 1 message");
+        browser.sees("2 messages found");
 
         browser.use(ScreenProfile.NARROW_LIGHT)
                 .open("groups/" + NAME)
