@@ -438,7 +438,7 @@ paths:
       tags: [messages]
       summary: "Cancel the scheduled messages that match"
       description: |
-        Takes the criteria of listScheduled. One request examines up to 20,000 messages, so repeat it with the same criteria until
+        Takes the criteria of listScheduled. One request cancels up to 20,000 messages, so repeat it with the same criteria until
         the response has no cursor. A failed request may have cancelled some messages, and can be repeated.
       parameters:
         - $ref: '#/components/parameters/topic'

@@ -6,9 +6,8 @@ import java.util.Optional;
 /**
  * The result of one step through a topic's scheduled messages.
  *
- * @param matches in order of due time
  * @param scanned the number of messages that this step examined
- * @param remaining the number of messages left to examine
+ * @param remaining the number of messages that the current pass has yet to visit
  * @param unreadable the number of messages that this step skipped because they are damaged or malformed
  * @param cursor the cursor for the next step; empty after the last step
  */

@@ -19,23 +19,27 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Reads single records from a topic's side logs for one request. It keeps only the last batch, because the messages of
- * a batch share a due time and are therefore read together. Not thread-safe.
- */
+/** Reads records from a topic's side logs for one request. Fastest in order of offset. Not thread-safe. */
 final class SideLogReader {
+
+    /** Large enough that small batches share an index lookup, and small enough to waste little on a single record. */
+    private static final int READ_BYTES = 32 << 10;
 
     private final StateView state;
     private final DeliveryContext context;
     private final Topic topic;
 
-    /** The last batch, the log that holds it, and its records. Null before the first read. */
-    private RecordBatch batch;
+    /** The rest of the last read, beginning with the current batch. */
+    private final Deque<RecordBatch> batches = new ArrayDeque<>();
 
     private PartitionId batchLog;
+
+    /** The records of the current batch, or null if it has not been split yet. */
     private List<ByteBuffer> records;
 
     SideLogReader(StateView state, DeliveryContext context, Topic topic) {
@@ -51,8 +55,12 @@ final class SideLogReader {
      */
     Optional<Findings.Hit> find(Place place) {
         try {
-            if (!isLoaded(place) && !tryLoad(place)) {
+            if (!tryAdvance(place) && !tryLoad(place, READ_BYTES)) {
                 return Optional.empty();
+            }
+            RecordBatch batch = batches.element();
+            if (records == null) {
+                records = BatchRecords.of(topic, place.log().main(), batch);
             }
             if (records.isEmpty()) {
                 return Optional.empty();
@@ -70,25 +78,31 @@ final class SideLogReader {
         }
     }
 
-    private boolean isLoaded(Place place) {
+    private boolean tryAdvance(Place place) {
+        while (!batches.isEmpty() && !holds(batches.element(), place)) {
+            batches.remove();
+            records = null;
+        }
+        return !batches.isEmpty();
+    }
+
+    private boolean holds(RecordBatch batch, Place place) {
         return place.log().equals(batchLog)
                 && batch.baseOffset() <= place.offset()
                 && place.offset() < batch.nextOffset();
     }
 
-    private boolean tryLoad(Place place) {
+    private boolean tryLoad(Place place, int bytesMax) {
         SegmentLog log = state.log(place.log())
                 .filter(found -> place.offset() < found.end())
                 .orElseThrow(SideLogReader::unavailable);
         try {
-            LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), 1);
-            batch = context.decryptor()
+            LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), bytesMax);
+            batches.addAll(context.decryptor()
                     .decrypt(place.log(), log, slice, ByteBuffer::allocate)
-                    .batches()
-                    .get(0);
+                    .batches());
             batchLog = place.log();
-            records = BatchRecords.of(topic, place.log().main(), batch);
-            return true;
+            return tryAdvance(place);
         } catch (OffsetOutOfRangeException e) {
             // If a snapshot from another node has replaced the log, the record may still exist.
             if (!state.log(place.log()).equals(Optional.of(log))) {
@@ -96,6 +110,10 @@ final class SideLogReader {
             }
             return false;
         } catch (IOException e) {
+            if (bytesMax > 1) {
+                // The damage may be in a later batch.
+                return tryLoad(place, 1);
+            }
             BrokerException failure = context.unreadable(e);
             if (failure.reason() != Reason.CORRUPT_DATA) {
                 throw failure;

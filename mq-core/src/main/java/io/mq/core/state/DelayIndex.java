@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * Tracks which scheduled messages in one side log are still pending, and when they are due.
@@ -62,6 +61,11 @@ public final class DelayIndex {
      */
     public record PageView(
             PartitionId log, long number, long nextDue, BitSet waiting, Optional<Place> stored, ByteBuffer dueTimes) {
+        /** Returns the first offset after this page. */
+        public long end() {
+            return (number + 1) * PAGE_OFFSETS;
+        }
+
         public Place place(int position) {
             return new Place(log, number * PAGE_OFFSETS + position);
         }
@@ -265,17 +269,9 @@ public final class DelayIndex {
                 .toList();
     }
 
-    /** Visits each page that exists throughout the call. Holds the lock only while it copies a page. */
-    public void forEachPage(Consumer<PageView> visitor) {
-        for (Optional<PageView> page = pageAfter(-1);
-                page.isPresent();
-                page = pageAfter(page.get().number())) {
-            visitor.accept(page.get());
-        }
-    }
-
-    private synchronized Optional<PageView> pageAfter(long number) {
-        return Optional.ofNullable(pages.higherKey(number)).map(this::view);
+    /** Returns the page that covers an offset, or else the next page. */
+    public synchronized Optional<PageView> pageFrom(long offset) {
+        return Optional.ofNullable(pages.ceilingKey(offset / PAGE_OFFSETS)).map(this::view);
     }
 
     private PageView view(long number) {

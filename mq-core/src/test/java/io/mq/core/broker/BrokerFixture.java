@@ -53,6 +53,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     private final AtomicLong starts = new AtomicLong();
     private final AtomicLong passedNanos = new AtomicLong();
+    private volatile long nanosPerReading;
     private BrokerListener listener = BrokerListener.NONE;
     private Leadership leadership = Leadership.ALONE;
     private InMemoryCheckpointStore store = new InMemoryCheckpointStore();
@@ -122,7 +123,7 @@ public final class BrokerFixture implements AutoCloseable {
                 new BrokerPlatform(
                         disk,
                         now::get,
-                        () -> System.nanoTime() + passedNanos.get(),
+                        () -> System.nanoTime() + passedNanos.addAndGet(nanosPerReading),
                         new Random(starts.incrementAndGet()),
                         () -> "test-node",
                         listener,
@@ -154,6 +155,11 @@ public final class BrokerFixture implements AutoCloseable {
 
     public void passNanoTime(Duration time) {
         passedNanos.addAndGet(time.toNanos());
+    }
+
+    /** Advances the monotonic clock whenever it is read, so that work reaches its time limits. */
+    public void passNanoTimeOnEachReading(Duration time) {
+        nanosPerReading = time.toNanos();
     }
 
     public void create(String topic, int partitions) {

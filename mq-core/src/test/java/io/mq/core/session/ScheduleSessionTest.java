@@ -73,9 +73,13 @@ class ScheduleSessionTest extends SessionFixture {
     }
 
     private List<String> listFrom(String first) {
+        return search("", first);
+    }
+
+    private List<String> search(String text, String first) {
         List<String> payloads = new ArrayList<>();
         for (Optional<String> cursor = Optional.of(first); cursor.isPresent(); ) {
-            SchedulePage<ScheduledMessage> page = page("", cursor.get(), 333);
+            SchedulePage<ScheduledMessage> page = page(text, cursor.get(), 333);
             page.matches()
                     .forEach(message -> payloads.add(StandardCharsets.UTF_8
                             .decode(message.stored().record().payload())
@@ -121,6 +125,15 @@ class ScheduleSessionTest extends SessionFixture {
         fixture.passTime(Duration.ofHours(2));
         awaitScheduled(5800);
         assertThat(listFrom(cursor)).isEqualTo(expected.subList(200, 6000));
+
+        // Each pass now needs several requests.
+        fixture.passNanoTimeOnEachReading(Duration.ofMillis(20));
+        assertThat(search(" 7", ""))
+                .isEqualTo(expected.stream()
+                        .skip(200)
+                        .filter(text -> text.contains(" 7"))
+                        .toList());
+        assertThat(cancel(" 7")).isEqualTo(580);
     }
 
     @Test
@@ -170,12 +183,10 @@ class ScheduleSessionTest extends SessionFixture {
 
     @Test
     void largeMessagesEndAPageEarly() {
-        String large = "x".repeat(900_000);
-        schedule(1, large);
-        schedule(2, large);
-        schedule(3, large);
-        assertThat(page("", "", 10).matches()).hasSize(2);
-        assertThat(listFrom("")).hasSize(3);
+        String large = "x".repeat(250_000);
+        IntStream.rangeClosed(1, 10).forEach(hour -> schedule(hour, large));
+        assertThat(page("", "", 10).matches()).hasSize(8);
+        assertThat(listFrom("")).hasSize(10);
     }
 
     @Test
