@@ -297,7 +297,7 @@ public abstract class RequestsContract {
                 post(MESSAGES, "{\"payload\":\"no base64!\"}", 400, "payload is not valid base64"),
                 post(
                         MESSAGES,
-                        "{\"payload\":\"SGk\",\"durability\":\"fsynced\"}",
+                        "{\"payload\":\"SGk\",\"durability\":\"flushed\"}",
                         400,
                         "durability must be WRITTEN or FSYNCED or REPLICATED"),
                 post(MESSAGES, "{\"payload\":\"SGk\",\"encoding\":\"latin1\"}", 400, "encoding must be base64 or utf8"),
@@ -326,7 +326,7 @@ public abstract class RequestsContract {
                         "{\"name\":\"x\",\"config\":{\"validateCompressed\":\"1\"}}",
                         400,
                         "config.validateCompressed"),
-                post(SEEK, "{\"topic\":\"t\",\"to\":\"Earliest\"}", 400, "to must be earliest or latest"),
+                post(SEEK, "{\"topic\":\"t\",\"to\":\"earlier\"}", 400, "to must be earliest or latest"),
                 post(SEEK, "{\"topic\":\"t\",\"to\":\"earliest\",\"offset\":1}", 400, "only one"),
                 post(
                         SEEK,
@@ -450,6 +450,7 @@ public abstract class RequestsContract {
                 get(STORED + "?wait=31s", 400, "wait must be 0s to 30s"),
                 get(STORED + "?wait=5", 400, "wait", "needs a unit"),
                 get(STORED + "?encoding=UTF-8", 400, "encoding must be base64 or utf8"),
+                get(STORED + "?encoding=UTF8", 200),
                 get(STORED + "?offset=%ZZ", 400),
                 get("/api/v1/topics?prefix=%E4", 400, "query has bytes that are not valid UTF-8"),
                 get(TOPIC + "/partitions/abc/messages", 400, "partition must be a whole number", "abc"),

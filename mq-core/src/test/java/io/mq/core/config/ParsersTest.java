@@ -27,7 +27,7 @@ class ParsersTest {
     void settingsTakeKeywordsAndUnitsInAnyLetterCase() {
         // Leaves out paths and names, whose case matters.
         List<Setting<?>> keywords = Settings.all().stream()
-                .filter(setting -> !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr)"))
+                .filter(setting -> !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr|root)"))
                 .toList();
 
         assertThat(keywords)
@@ -113,7 +113,7 @@ class ParsersTest {
         assertThat(Parsers.bytesOrUnlimited(1).apply("unlimited")).isEqualTo(Long.MAX_VALUE);
         assertThat(Parsers.bytesOrUnlimited(1).apply("1GiB")).isEqualTo(1L << 30);
         assertRefused(Parsers.bytesOrUnlimited(1), "0");
-        assertRefused(Parsers.bytesOrUnlimited(1), "Unlimited");
+        assertRefused(Parsers.bytesOrUnlimited(1), "limitless");
         Function<String, Duration> parser = Parsers.durationOrForever(Duration.ofSeconds(1), FOREVER);
         assertThat(parser.apply("forever")).isEqualTo(FOREVER);
         assertThat(parser.apply("1s")).isEqualTo(Duration.ofSeconds(1));
