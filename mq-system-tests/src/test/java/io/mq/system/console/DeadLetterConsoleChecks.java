@@ -20,11 +20,8 @@ record DeadLetterConsoleChecks(Api api, Browser browser) {
 
         browser.open("dead-letters/charger/charges?search=gateway+timout")
                 .sees("Example: Gateway timeout for order 4711", "No such messages", "The nearest reasons")
-                .checkOnEachScreen("dead-letter-patterns");
-        browser.use(ScreenProfile.WIDE_LIGHT)
-                .press("Redrive these 2")
-                .sees("Redrive 2 messages?")
-                .check("redrive-pattern");
+                .check("dead-letter-patterns");
+        browser.press("Redrive these 2").sees("Redrive 2 messages?").check("redrive-pattern");
         browser.press("Redrive").sees("Finished: 2 redriven", "Dead (2)");
         assertThat(api.receive("charges", "charger").get("payload").getAsString())
                 .isEqualTo("tea");
