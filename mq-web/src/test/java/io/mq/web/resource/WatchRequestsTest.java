@@ -149,7 +149,8 @@ class WatchRequestsTest extends RequestsThroughFollower {
         }
 
         assertThat(get("/dead-letters?topic=" + name)).contains("'dead':1103");
-        assertThat(all("count", get(queue + "/reasons"))).containsExactly("1100", "3");
+        // Each count appears among the patterns and among the exact reasons.
+        assertThat(all("count", get(queue + "/reasons"))).containsExactly("1100", "3", "1100", "3");
         assertThat(all("payload", get(queue + "/messages?reason=&encoding=utf8")))
                 .containsExactly("m0", "m1", "m2");
         assertThat(post("discard", "{'dryRun': true}")).isEqualTo("{'changed':1103}");
