@@ -5,13 +5,17 @@ import { figure, Table } from '../../ui/table.js';
 
 /** @typedef {{name: string, content: string, usedBytes: number, limitBytes: number, refusals: number}} Share */
 
+/** @type {(shares: Share[], member: 'usedBytes' | 'limitBytes' | 'refusals') => number} */
+const sum = (shares, member) => shares.reduce((total, share) => total + share[member], 0);
+
+/** @param {number} refusals */
+const warning = refusals => refusals > 0 && html` <${Badge} tone="warning">${plural(refusals, 'refusal')}<//>`;
+
 /** @param {Share} share */
-const nameOf = ({ name, content, refusals }) => html`
-  <span title=${content}>${name}</span>
-  ${refusals > 0 && html` <${Badge} tone="warning">${plural(refusals, 'refusal')}<//>`}`;
+const nameOf = ({ name, content, refusals }) => html`<span title=${content}>${name}</span>${warning(refusals)}`;
 
 const COLUMNS = [
-  { label: 'Memory', cell: nameOf },
+  { label: 'Share', cell: nameOf },
   figure('Used', 'usedBytes', bytes),
   figure('Limit', 'limitBytes', bytes),
 ];
@@ -21,4 +25,10 @@ const COLUMNS = [
  * @param {{nodeId: string, shares: Share[]}} properties
  */
 export const Memory = ({ nodeId, shares }) => html`
-  <${Table} label="Memory of ${nodeId}" columns=${COLUMNS} rows=${shares} />`;
+  <details>
+    <summary>
+      Memory: ${bytes(sum(shares, 'usedBytes'))} of ${bytes(sum(shares, 'limitBytes'))}
+      ${warning(sum(shares, 'refusals'))}
+    </summary>
+    <${Table} label="Memory of ${nodeId}" columns=${COLUMNS} rows=${shares} />
+  </details>`;

@@ -1,6 +1,6 @@
 import { link } from '../../frame/router.js';
 import { quiet } from '../../ui/figures.js';
-import { compact, plural, span } from '../../ui/format.js';
+import { compact, plural, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Choice, Pager, SearchBox, useList } from '../../ui/list.js';
 import { Card, Empty, Heading, Loaded, Notice, Text } from '../../ui/parts.js';
@@ -22,16 +22,13 @@ const namesOf = direction => ({ flows }) => text(flows
   .map(({ topic, group }) => (group ? `${group} (${topic})` : topic))
   .join(', '));
 
-/** @param {Connection} connection */
-const ageOf = ({ since }) => span(Math.max(0, Date.now() - Date.parse(since)) / 1000);
-
 /** @type {{label: string, look?: string, sort?: string, cell: (connection: Connection) => unknown}[]} */
 const COLUMNS = [
   { label: 'Address', sort: 'name', cell: row => html`<a href=${link`connections/${row.id}`}>${text(row.address)}</a>` },
   { label: 'User', look: 'minor short', cell: row => text(row.user) },
   { label: 'Client', look: 'minor short muted', cell: row => text(row.clientVersion) },
   { label: 'Node', look: 'minor muted', cell: row => row.node },
-  { label: 'Age', sort: 'since', look: 'minor muted', cell: ageOf },
+  { label: 'Since', sort: 'since', look: 'minor muted', cell: row => time(row.since) },
   { label: 'Publishes', look: 'minor short', cell: namesOf('publish') },
   { label: 'Consumes', look: 'minor short', cell: namesOf('consume') },
   sorted('In/s', 'publishedPerSecond', quiet(compact)),
