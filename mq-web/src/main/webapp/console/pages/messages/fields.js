@@ -12,8 +12,15 @@ import { bytesOf, sizeOf, textOf } from './bytes.js';
 /** How much of a payload a row reads. A tail's 100 rows stay well below the node's limit for one response. */
 export const ROW_BYTES_MAX = 8 * 1024;
 
-/** As in selectors. It bounds the length of the paths. */
+/** As in selectors. */
 const DEPTH_MAX = 32;
+
+/** Each element of an array repeats the names above it, so one long name could take megabytes per row. */
+const NAMES_CHARS_MAX = 200;
+
+/** @param {(string | number)[]} steps */
+const isListed = steps =>
+  steps.length <= DEPTH_MAX && steps.map(String).reduce((chars, step) => chars + step.length, 0) <= NAMES_CHARS_MAX;
 
 const TOKEN = /\s*("(?:[^"\\]|\\.)*"|[{}[\],:]|(?:-?\d[\d.eE+-]*|true|false|null)(?=\s*[,\]}]))/gy;
 
@@ -49,7 +56,7 @@ function fieldsIn(json) {
       steps[steps.length - 1] = typeof last === 'number' ? last + 1 : '';
     } else if (token !== ':' && typeof last === 'string' && previous !== ':') {
       steps[steps.length - 1] = unquoted(token);
-    } else if (token !== ':' && steps.length <= DEPTH_MAX) {
+    } else if (token !== ':' && isListed(steps)) {
       fields.set(`$${steps.map(spelled).join('')}`.replace(/^\$\.(?!")/, ''), unquoted(token));
     }
     previous = token;
