@@ -37,7 +37,7 @@ class ScheduledCommandTest extends WithRecordingNode {
         responder = request -> "{\"matched\": 5}";
 
         assertThat(mq.onTerminal().run("scheduled cancel t --all", "n\n").failed(1))
-                .contains("5 scheduled messages");
+                .contains("5 scheduled messages", "any new ones");
         assertThat(requests).singleElement().asString().endsWith("dryRun=true");
     }
 }

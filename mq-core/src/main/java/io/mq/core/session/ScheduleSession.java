@@ -55,6 +55,12 @@ public final class ScheduleSession {
         if (query.selectsAll() && !isAll) {
             throw Bounds.invalid("all", "must be true to cancel every scheduled message; otherwise give criteria");
         }
+        // In a search, an empty value matches any value. Here, "tenant=$UNSET" would cancel every tenant's messages.
+        if (query.criteria().headers().containsValue("")) {
+            throw Bounds.invalid(
+                    "headers",
+                    "must have values when cancelling; to match any value, use the filter \"NAME\" IS NOT NULL");
+        }
         return session.read(query.topic(), () -> broker.searches().scheduledPlaces(query))
                 .thenCompose(page -> isDryRun || page.matches().isEmpty()
                         ? CompletableFuture.completedFuture(new Cancelled(page, 0))

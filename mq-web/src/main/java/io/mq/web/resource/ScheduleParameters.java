@@ -66,7 +66,8 @@ public class ScheduleParameters {
     /** Rejects empty values. Ignoring {@code key=$UNSET} or a bare {@code dryRun} would cancel more than was meant. */
     void requireValues() {
         uri.getQueryParameters().forEach((name, values) -> {
-            if (values.contains("") && !name.equals("cursor") && !name.startsWith(PublishResource.HEADER_PARAMETER)) {
+            boolean isEmpty = values.contains("") || (name.equals("filter") && filter.isBlank());
+            if (isEmpty && !name.equals("cursor") && !name.startsWith(PublishResource.HEADER_PARAMETER)) {
                 throw Field.invalid(name, "is empty; give it a value or leave it out");
             }
         });

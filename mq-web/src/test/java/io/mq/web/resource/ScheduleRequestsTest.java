@@ -37,6 +37,7 @@ class ScheduleRequestsTest extends RequestsThroughFollower {
         assertThat(keys("dueFrom=" + tomorrow)).containsExactly("late");
         assertThat(keys("since=" + tomorrow)).isEmpty();
         assertThat(keys("header.in=1h")).containsExactly("soon");
+        assertThat(keys("filter=%22in%22%20IS%20NOT%20NULL")).containsExactly("soon", "late");
         String cancel = "POST " + topic + "/scheduled/cancel?filter=amount%3E100";
         assertThat(call(200, cancel + "&dryRun=true", "")).contains("'matched':1", "'cancelled':0");
         assertThat(call(200, cancel, "")).contains("'cancelled':1").doesNotContain("cursor");
@@ -51,6 +52,8 @@ class ScheduleRequestsTest extends RequestsThroughFollower {
                 "",
                 "filter=%20",
                 "partition=0&key=",
+                "partition=0&filter=%20",
+                "header.in=",
                 "all=true&dryRun",
                 "all=true&dryRun=maybe",
                 "all=true&max=1",
