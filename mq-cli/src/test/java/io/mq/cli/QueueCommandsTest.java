@@ -77,6 +77,21 @@ class QueueCommandsTest extends WithRecordingNode {
     }
 
     @Test
+    void dryRunOfADiscardByReasonUsesOnlyWhatOlderNodesHave() {
+        responder = request -> "{\"changed\": 3}";
+
+        assertThat(mq.run("dead-letters discard g t --reason x --dry-run").errors())
+                .contains("Would discard 3 messages");
+        assertThat(requests).singleElement().asString().contains("/discard");
+    }
+
+    @Test
+    void trimRefusesAnAgeThatMayMeanMonths() {
+        assertThat(mq.run("topic trim t --before 6M").failed(2)).contains("minutes or months");
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
     void editAcceptsHeaderRemovalAsOnlyChange() {
         responder = request -> "{\"timestamp\": \"2026-01-31T12:00:00Z\"}";
 

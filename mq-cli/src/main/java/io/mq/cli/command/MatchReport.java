@@ -16,7 +16,8 @@ record MatchReport(CliInvocation call, String group, String topic, String state,
 
     void showDryRun(String verb, long count, Json result) {
         call.show(result, report -> {
-            if (filter.text().isPresent()) {
+            // An exact reason needs no table, and older nodes could not provide one.
+            if (filter.hasPatternOrSearch()) {
                 report.table(patterns(filter.addTo(reasons())), "count", "cause", "pattern", "example");
                 call.shell().out().flush();
             }

@@ -45,7 +45,8 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
         try {
             return new Position(false, Optional.empty(), Optional.of(Units.parseTime(text)));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'%s' is not %s".formatted(text, FORMS), e);
+            // For "6M", the list of forms would suggest "6m" to a user who means months.
+            throw text.matches("\\d+M") ? e : new IllegalArgumentException("'%s' is not %s".formatted(text, FORMS), e);
         }
     }
 

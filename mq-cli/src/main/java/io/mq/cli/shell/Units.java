@@ -59,6 +59,12 @@ public final class Units {
             throw new IllegalArgumentException(
                     "'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
         }
+        // Other tools write months as "M". Reading it as minutes would make a trim delete almost everything.
+        if (span.group(2).equals("M")) {
+            throw new IllegalArgumentException(
+                    "'%s' could mean minutes or months; write minutes as 5m, and months in days, as 30d"
+                            .formatted(text));
+        }
         ChronoUnit unit = switch (span.group(2).toLowerCase(Locale.ROOT)) {
             case "ms" -> ChronoUnit.MILLIS;
             case "s" -> ChronoUnit.SECONDS;

@@ -24,6 +24,13 @@ class UnitsTest {
     }
 
     @Test
+    void capitalMIsNotTakenForMinutes() {
+        assertThatThrownBy(() -> Units.parseTime("6M")).hasMessageContaining("minutes or months");
+        assertThatThrownBy(() -> Units.parseDueTime("6M")).hasMessageContaining("minutes or months");
+        assertThat(Units.parseDuration("6MS")).hasMillis(6);
+    }
+
+    @Test
     void parseTimeAppliesZoneOffset() {
         assertThat(Units.parseTime("2026-01-31 13:00+01:00")).isEqualTo("2026-01-31T12:00:00Z");
     }
