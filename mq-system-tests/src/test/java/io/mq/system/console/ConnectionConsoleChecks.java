@@ -18,29 +18,29 @@ final class ConnectionConsoleChecks {
     private ConnectionConsoleChecks() {}
 
     static void findAndClose(Browser browser, Api api, ManagedChannelBuilder<?> builder) throws IOException {
-        api.createTopic("parcels");
-        api.publish("parcels", "one");
+        api.createTopic("pallets");
+        api.publish("pallets", "one");
         ManagedChannel channel = builder.userAgent(USER_AGENT).build();
         try {
             Iterator<Message> messages = MessageQueueServiceGrpc.newBlockingStub(channel)
                     .subscribe(SubscribeRequest.newBuilder()
-                            .setTopic("parcels")
-                            .setConsumerGroup("packers")
+                            .setTopic("pallets")
+                            .setConsumerGroup("loaders")
                             .build());
             messages.next();
-            browser.open("connections").sees("packers (parcels)", USER_AGENT).checkOnEachScreen("connections");
+            browser.open("connections").sees("loaders (pallets)", USER_AGENT).checkOnEachScreen("connections");
             browser.use(ScreenProfile.WIDE_LIGHT)
-                    .fill("Filter by any text", "packers")
+                    .fill("Filter by any text", "loaders")
                     .sees("1 connection");
             browser.press((String) browser.run("return document.querySelector('tbody a').textContent"));
-            browser.sees("Consume parcels packers 1", USER_AGENT).check("connection");
-            browser.press("Close connection").sees("other members of packers").check("connection-close");
-            browser.confirm("Close connection").sees("Publishes Consumes").seesNo("packers (parcels)");
+            browser.sees("Consume pallets loaders 1", USER_AGENT).check("connection");
+            browser.press("Close connection").sees("other members of loaders").check("connection-close");
+            browser.confirm("Close connection").sees("Publishes Consumes").seesNo("loaders (pallets)");
 
             assertThatThrownBy(messages::next).hasMessageContaining("an operator closed");
         } finally {
             channel.shutdownNow();
         }
-        api.send("DELETE", "/api/v1/topics/parcels", "");
+        api.send("DELETE", "/api/v1/topics/pallets", "");
     }
 }
