@@ -18,29 +18,29 @@ final class ConnectionConsoleChecks {
     private ConnectionConsoleChecks() {}
 
     static void findAndClose(Browser browser, Api api, ManagedChannelBuilder<?> builder) throws IOException {
-        api.createTopic("pallets");
-        api.publish("pallets", "one");
+        api.createTopic("trolley");
+        api.publish("trolley", "one");
         ManagedChannel channel = builder.userAgent(USER_AGENT).build();
         try {
             Iterator<Message> messages = MessageQueueServiceGrpc.newBlockingStub(channel)
                     .subscribe(SubscribeRequest.newBuilder()
-                            .setTopic("pallets")
-                            .setConsumerGroup("loaders")
+                            .setTopic("trolley")
+                            .setConsumerGroup("porters")
                             .build());
             messages.next();
-            browser.open("connections").sees("loaders (pallets)", USER_AGENT).checkOnEachScreen("connections");
+            browser.open("connections").sees("porters (trolley)", USER_AGENT).checkOnEachScreen("connections");
             browser.use(ScreenProfile.WIDE_LIGHT)
-                    .fill("Filter by any text", "loaders")
+                    .fill("Filter by any text", "porters")
                     .sees("1 connection");
             browser.press((String) browser.run("return document.querySelector('tbody a').textContent"));
-            browser.sees("Consume pallets loaders 1", USER_AGENT).check("connection");
-            browser.press("Close connection").sees("other members of loaders").check("connection-close");
-            browser.confirm("Close connection").sees("Publishes Consumes").seesNo("loaders (pallets)");
+            browser.sees("Consume trolley porters 1", USER_AGENT).check("connection");
+            browser.press("Close connection").sees("other members of porters").check("connection-close");
+            browser.confirm("Close connection").sees("Publishes Consumes").seesNo("porters (trolley)");
 
             assertThatThrownBy(messages::next).hasMessageContaining("an operator closed");
         } finally {
             channel.shutdownNow();
         }
-        api.send("DELETE", "/api/v1/topics/pallets", "");
+        api.send("DELETE", "/api/v1/topics/trolley", "");
     }
 }
