@@ -2,6 +2,7 @@ package io.mq.cli.input;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.gson.JsonArray;
 import io.mq.cli.message.InputMessage;
 import io.mq.cli.message.InputPlace;
 import io.mq.cli.shell.Json;
@@ -38,6 +39,12 @@ final class JsonMessages {
                 place = nextPlace(isPage);
                 count++;
                 action.accept(format.withOptions(read(message, text.isPresent())), place);
+            }
+            if (isPage && json.members().get("messages") instanceof JsonArray all && all.isEmpty()) {
+                // This may also be a document of the user's that happens to have such a member.
+                place = nextPlace(false);
+                warnings.accept(
+                        "an object with an empty list of \"messages\" is skipped; " + JsonObjects.PLAIN_INPUT_HINT);
             }
             if (isPage && (json.has("nextPageToken") || json.number("remaining") > 0)) {
                 warnings.accept("this is one page of a longer list; mq does not fetch the other pages");

@@ -133,6 +133,12 @@ class InputMessagesTest {
     }
 
     @Test
+    void documentThatResemblesAnEmptyPageIsNotSkippedSilently() throws IOException {
+        assertThat(read(expand("{'chatId':1,'messages':[]}"))).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("line 1", "is skipped", "without --json");
+    }
+
+    @Test
     void arrayIsStreamed() throws IOException {
         ByteArrayInputStream in = new ByteArrayInputStream(
                 expand("[" + "{'payload':1},".repeat(20_000) + "{'payload':1}]").getBytes(UTF_8));
