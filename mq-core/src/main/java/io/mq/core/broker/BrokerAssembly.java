@@ -541,7 +541,8 @@ final class BrokerAssembly {
     }
 
     private Clients startClients(String nodeId, ClusterOperations cluster) {
-        ClientRegistry local = new ClientRegistry(nodeId, platform.clock(), platform.nanoClock());
+        ClientRegistry local = new ClientRegistry(
+                nodeId, memory.account(Share.CONNECTIONS).limit(), platform.clock(), platform.nanoClock());
         BrokerMaintenance.repeat(
                 threads.sampler(), "sampling of clients", ClientRegistry.SAMPLE_INTERVAL, local::sample);
         return new Clients(local, membership.map(node -> node.shareClients(local)), cluster, threads.search());

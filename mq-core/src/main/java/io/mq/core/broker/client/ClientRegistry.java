@@ -7,7 +7,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This node's client connections, and the flows and group members that it serves, including those of forwarded calls.
@@ -26,9 +26,12 @@ public final class ClientRegistry {
     public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
     /** Three for each of 10,000 connections. A flow takes less than 1 KB with names of the usual length. */
-    static final int FLOWS_MAX = 30_000;
+    private static final int FLOWS_MAX = 30_000;
 
-    /** Keeps one client from using up {@link #FLOWS_MAX}. */
+    /** Flows are not charged, because statistics must not keep clients out. Their limit follows the share instead. */
+    static final int SHARE_BYTES_PER_FLOW = 4 << 10;
+
+    /** Keeps one client from using up the node's limit. */
     static final int FLOWS_PER_CLIENT_MAX = 100;
 
     /** Long enough to find the publisher of a burst after an alert has fired. */
@@ -37,6 +40,7 @@ public final class ClientRegistry {
     record MemberKey(String group, String consumerId, String address) {}
 
     private final String nodeId;
+    private final long flowsMax;
     private final InstantSource clock;
     private final LongSupplier nanoClock;
 
@@ -45,15 +49,19 @@ public final class ClientRegistry {
 
     private final Map<String, ClientSocket> sockets = new ConcurrentHashMap<>();
     private final Map<Flow.Key, Flow> flows = new ConcurrentHashMap<>();
-    private final Map<MemberKey, ClientCall> members = new ConcurrentHashMap<>();
 
-    /** The number of flows by client id. Guarded by {@code this}. */
-    private final Map<String, Integer> flowCounts = new HashMap<>();
+    /** A member has several calls if it opens a stream per topic, or joins again. The lists are immutable. */
+    private final Map<MemberKey, List<ClientCall>> members = new ConcurrentHashMap<>();
+
+    /** The number of flows by client id. Changed only under the lock of {@code this}. */
+    private final Map<String, Integer> flowCounts = new ConcurrentHashMap<>();
 
     private long sampledNanos;
 
-    public ClientRegistry(String nodeId, InstantSource clock, LongSupplier nanoClock) {
+    /** @param shareBytes the size of the memory share for connections */
+    public ClientRegistry(String nodeId, long shareBytes, InstantSource clock, LongSupplier nanoClock) {
         this.nodeId = nodeId;
+        this.flowsMax = Math.min(FLOWS_MAX, shareBytes / SHARE_BYTES_PER_FLOW);
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.idCounter = new AtomicLong(clock.millis() * 1000);
@@ -95,16 +103,24 @@ public final class ClientRegistry {
     /** Finds or creates a flow. Beyond the limits, the result is not listed. */
     Flow flow(Flow.Key key, ClientInfo client, String user) {
         Flow flow = flows.get(key);
-        return flow != null ? flow : register(new Flow(key, client, user, clock.instant()));
+        if (flow != null) {
+            return flow;
+        }
+        Flow created = new Flow(key, client, user, clock.instant());
+        // Every publish of an unlisted flow gets here, so it must not take the lock.
+        return fits(key) ? register(created) : created;
+    }
+
+    private boolean fits(Flow.Key key) {
+        // The broker has not validated the names yet.
+        return Math.max(key.topic().length(), key.group().length()) <= Names.CHARS_MAX
+                && flows.size() < flowsMax
+                && flowCounts.getOrDefault(key.clientId(), 0) < FLOWS_PER_CLIENT_MAX;
     }
 
     private synchronized Flow register(Flow flow) {
         Flow.Key key = flow.key;
-        // The broker has not validated the names yet.
-        boolean fits = Math.max(key.topic().length(), key.group().length()) <= Names.CHARS_MAX
-                && flows.size() < FLOWS_MAX
-                && flowCounts.getOrDefault(key.clientId(), 0) < FLOWS_PER_CLIENT_MAX;
-        if (fits && flows.putIfAbsent(key, flow) == null) {
+        if (fits(key) && flows.putIfAbsent(key, flow) == null) {
             flowCounts.merge(key.clientId(), 1, Integer::sum);
         }
         return flows.getOrDefault(key, flow);
@@ -116,20 +132,29 @@ public final class ClientRegistry {
     }
 
     void joined(MemberKey member, ClientCall call) {
-        members.put(member, call);
+        members.merge(
+                member,
+                List.of(call),
+                (calls, added) -> Stream.concat(calls.stream(), added.stream()).toList());
     }
 
     void left(MemberKey member, ClientCall call) {
-        members.remove(member, call);
+        members.computeIfPresent(member, (key, calls) -> {
+            List<ClientCall> others =
+                    calls.stream().filter(each -> !each.equals(call)).toList();
+            return others.isEmpty() ? null : others;
+        });
     }
 
     /** Adds the user, client and connection to a member of a group that this node coordinates. */
     public MemberDescription identify(String group, MemberDescription member) {
-        ClientCall call = members.get(new MemberKey(group, member.consumerId(), member.client()));
-        return call == null
-                ? member
-                : member.from(new MemberDescription.Origin(
-                        call.user(), call.client().userAgent(), call.client().id()));
+        List<ClientCall> calls = members.get(new MemberKey(group, member.consumerId(), member.client()));
+        if (calls == null) {
+            return member;
+        }
+        ClientCall call = calls.get(0);
+        return member.from(new MemberDescription.Origin(
+                call.user(), call.client().userAgent(), call.client().id()));
     }
 
     /** Updates the rates and forgets old flows. Calls must not be concurrent. */

@@ -2,13 +2,17 @@ package io.mq.core.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.delivery.MemberDescription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClientRegistryTest {
+
+    private static final int FLOWS_MAX = 500;
 
     private long nanos;
     private final ClientRegistry entry = registry("n1");
@@ -16,7 +20,8 @@ class ClientRegistryTest {
     private final ClientSocket socket = entry.add("192.0.2.1:4000", () -> {});
 
     private ClientRegistry registry(String nodeId) {
-        return new ClientRegistry(nodeId, () -> Instant.EPOCH, () -> nanos);
+        return new ClientRegistry(
+                nodeId, FLOWS_MAX * ClientRegistry.SHARE_BYTES_PER_FLOW, () -> Instant.EPOCH, () -> nanos);
     }
 
     private void pass(Duration time) {
@@ -71,13 +76,13 @@ class ClientRegistryTest {
     void flowsAreLimitedPerConnectionAndPerNode() {
         entry.call(socket.info(), "").published("t".repeat(1000), 1, 1);
         assertThat(flows()).isEmpty();
-        for (int i = 0; i <= ClientRegistry.FLOWS_MAX; i++) {
+        for (int i = 0; i <= FLOWS_MAX; i++) {
             entry.call(socket.info(), "").published("t" + i, 1, 1);
             leader.call(leader.restClient("192.0.2.1", "", "agent" + i), "").published("t", 1, 1);
         }
 
         assertThat(entry.report().get(0).flows()).hasSize(ClientRegistry.FLOWS_PER_CLIENT_MAX);
-        assertThat(leader.report()).hasSize(ClientRegistry.FLOWS_MAX);
+        assertThat(leader.report()).hasSize(FLOWS_MAX);
     }
 
     @Test
@@ -87,5 +92,33 @@ class ClientRegistryTest {
         assertThat(client.userAgent()).startsWith("a;???x");
         assertThat(ClientInfo.fromHeader(client.toHeader())).contains(client);
         assertThat(ClientInfo.fromHeader("a;b")).isEmpty();
+    }
+
+    @Test
+    void publisherOfUnlistedTopicTakesNoLock() {
+        ClientCall call = entry.call(socket.info(), "");
+        for (int i = 0; i < ClientRegistry.FLOWS_PER_CLIENT_MAX; i++) {
+            call.published("t" + i, 1, 1);
+        }
+
+        synchronized (entry) {
+            assertThat(CompletableFuture.runAsync(() -> call.published("unlisted", 1, 1)))
+                    .succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    @Test
+    void memberKeepsItsConnectionUntilItsLastStreamEnds() {
+        MemberDescription member = new MemberDescription("c", socket.info().address(), "t", Instant.EPOCH, Map.of());
+        ClientCall first = entry.call(socket.info(), "");
+        ClientCall second = entry.call(socket.info(), "");
+        first.joins("g", "c", member.client());
+        second.joins("g", "c", member.client());
+
+        second.end();
+        assertThat(entry.identify("g", member).origin().connection())
+                .isEqualTo(socket.info().id());
+        first.end();
+        assertThat(entry.identify("g", member)).isEqualTo(member);
     }
 }
