@@ -161,7 +161,9 @@ public final class LagScanner {
         long next = Math.max(log.get().start(), committed.get().offset());
         Optional<Gap> known = find(key, next);
         Gap gap = known.orElseGet(() -> emptyGap(key.group(), next));
-        if (known.isEmpty() && gap.filter.isAll()) {
+        // If retention has overtaken the group, the group itself has not moved, and may still be stalled.
+        boolean hasMovedOn = known.isEmpty() && committed.get().offset() == next;
+        if (hasMovedOn && gap.filter.isAll()) {
             gaps.remove(key);
             return false;
         }

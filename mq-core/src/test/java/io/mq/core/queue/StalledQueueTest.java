@@ -121,4 +121,14 @@ class StalledQueueTest extends QueueFixture {
 
         assertThat(stallsAfterRounds(round -> {})).isEmpty();
     }
+
+    @Test
+    void openCircuitBreakerIsReportedAsPause() {
+        publish(20, i -> record("k" + i, "m"));
+        settle(receive(10), Action.REJECT);
+        awaitCount(DeliveryState.DEAD, 10);
+        joinWithoutCredit("");
+
+        assertThat(stallsAfterRounds(round -> {})).extracting(Stall::cause).containsExactly(Cause.PAUSED);
+    }
 }

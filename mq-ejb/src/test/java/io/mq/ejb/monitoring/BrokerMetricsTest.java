@@ -41,6 +41,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -298,6 +299,22 @@ class BrokerMetricsTest {
         broker.groups().commit("billing", "orders", 0, 3, "").join();
 
         assertThat(scrape()).containsEntry("mq_group_lag_messages{group=\"billing\",topic=\"orders\"}", 0.0);
+    }
+
+    @Test
+    @Tag("slow")
+    void stalledGroupIsReportedUntilItCommits() throws IOException {
+        broker.close();
+        open("stalled", Map.of("mq.delivery.stall-warning", "1s"));
+        createTopic("orders", 1);
+        publish("orders", "a");
+        subscribe("orders", "billing", new AtomicInteger());
+        String series = "mq_group_stalled{group=\"billing\"}";
+
+        await().untilAsserted(() -> assertThat(scrape()).containsEntry(series, 1.0));
+        broker.groups().commit("billing", "orders", 0, 1, "").join();
+
+        assertThat(scrape()).containsEntry(series, 0.0);
     }
 
     @Test

@@ -267,6 +267,10 @@ public final class Groups {
                 record.map(GroupRecord::createdAt),
                 statistics,
                 List.of());
+        return withStalls(description);
+    }
+
+    GroupDescription withStalls(GroupDescription description) {
         return description.withStalls(stalls.check(description));
     }
 

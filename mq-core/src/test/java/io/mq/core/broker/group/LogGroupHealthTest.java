@@ -7,6 +7,9 @@ import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
@@ -18,6 +21,7 @@ import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Stall;
 import io.mq.core.overview.Stall.Cause;
+import io.mq.core.queue.Trims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -248,5 +253,59 @@ class LogGroupHealthTest {
 
         assertThat(describe().members()).hasSize(2);
         assertThat(describe().memberCount()).isOne();
+    }
+
+    @Test
+    void stallLastsWhileTheLogStartOvertakesTheGroup() {
+        join();
+        publish(0, 5, WANTED);
+        assertThat(stallsAfterRounds(round -> {})).isNotEmpty();
+
+        fixture.broker()
+                .queues()
+                .purges()
+                .trim("t", OptionalInt.of(0), new StartPosition.AtOffset(2), Trims.NOW)
+                .join();
+        // The first call may only join a scan that began before the trim.
+        fixture.broker().groups().refreshStatistics(Set.of("g")).join();
+        fixture.broker().groups().refreshStatistics(Set.of("g")).join();
+
+        assertThat(describe().stalls()).extracting(Stall::offset).containsExactly(2L);
+    }
+
+    @Test
+    void preparedOffsetIsNamedAsTheCause() {
+        join();
+        publish(0, 5, WANTED);
+        TransactionRequest.Offset offset =
+                new TransactionRequest.Offset("t", "g", 0, 1, OptionalLong.empty(), OptionalLong.empty(), "");
+        TransactionRequest request =
+                new TransactionRequest(Optional.of(new RequestId(1, 1)), List.of(), List.of(), List.of(offset));
+        fixture.broker().transactions().prepare("", "1:ab:cd", request).join();
+
+        assertThat(stallsAfterRounds(round -> {})).extracting(Stall::cause).containsExactly(Cause.PREPARED_TRANSACTION);
+    }
+
+    @Test
+    void partitionBetweenTwoOwnersBlamesNoMember() {
+        join();
+        publish(0, 5, WANTED);
+        assertThat(stallsAfterRounds(round -> {})).isNotEmpty();
+        GroupPartition unowned = new GroupPartition(
+                "t", 0, OptionalLong.of(0), "", Optional.empty(), 5, 5, Optional.empty(), OptionalLong.empty());
+        GroupDescription rebalancing = new GroupDescription(
+                "g",
+                describe().members(),
+                List.of(unowned),
+                List.of(),
+                GroupSettings.DEFAULTS,
+                Optional.empty(),
+                List.of(),
+                List.of());
+
+        assertThat(fixture.broker().groups().withStalls(rebalancing).stalls())
+                .singleElement()
+                .returns(Cause.UNASSIGNED, Stall::cause)
+                .returns("", Stall::consumerId);
     }
 }
