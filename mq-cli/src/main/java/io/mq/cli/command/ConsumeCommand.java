@@ -181,7 +181,8 @@ public final class ConsumeCommand implements Runnable {
         OptionValues.require(
                 command == null || !command.isBlank(), "--exec is empty, which would acknowledge every message");
         OptionValues.require(
-                command == null || !print.isGiven(), "--format and --key-separator cannot be used with --exec");
+                command == null || !print.isGiven(),
+                "--format, --key-separator and --proto cannot be used with --exec");
         OptionValues.require(!Position.EARLIEST.equals(to), "--to must be an offset, a time or latest");
         OptionValues.require(from == null || to == null || !from.isAfter(to), "--from is after --to; swap them");
         return new ReadSpec(

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mq.cli.command.OptionValues.Header;
 import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.PartitionAndOffset;
+import io.mq.cli.message.PayloadDecoder;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -99,7 +100,9 @@ public record DeadLettersCommand(CliInvocation call) {
                             paramLabel = "N",
                             defaultValue = "100",
                             description = "Maximum number of messages to show. Default: 100.")
-                    Long count) {
+                    Long count,
+            @Mixin ProtobufOptions protobuf) {
+        PayloadDecoder decoder = protobuf.decoder(call.shell());
         if (group == null) {
             OptionValues.require(
                     match.state == null && !match.filter.isGiven(), "specify a group to filter its messages");
@@ -121,7 +124,7 @@ public record DeadLettersCommand(CliInvocation call) {
                         messages,
                         "messages",
                         count,
-                        deadLetter -> rows.add(explained(topic, deadLetter, call.isJson())));
+                        deadLetter -> rows.add(explained(topic, deadLetter, call.isJson(), decoder)));
         call.list(
                 "messages",
                 rows,
@@ -142,10 +145,10 @@ public record DeadLettersCommand(CliInvocation call) {
         }
     }
 
-    private static Json explained(String topic, Json deadLetter, boolean isWhole) {
+    private static Json explained(String topic, Json deadLetter, boolean isWhole, PayloadDecoder decoder) {
         CliMessage message = CliMessage.of(topic, deadLetter);
         Json why = deadLetter.object("explanation");
-        return (isWhole ? message.toJson() : message.toRow())
+        return (isWhole ? decoder.toJson(message) : decoder.toRow(message))
                 .with("attempts", why.number("attempts"))
                 .with("cause", why.find("cause").orElse(null))
                 .with("reason", why.find("reason").orElse(null));
@@ -175,11 +178,12 @@ public record DeadLettersCommand(CliInvocation call) {
     }
 
     @Command(name = "export", description = "Print dead letters as JSON lines, which 'mq publish --json' accepts.")
-    void export(@Mixin QueueOptions queue, @Mixin Match match) {
+    void export(@Mixin QueueOptions queue, @Mixin Match match, @Mixin ProtobufOptions protobuf) {
+        PayloadDecoder decoder = protobuf.decoder(call.shell());
         AtomicBoolean isEmpty = new AtomicBoolean(true);
         call.rest().forEach(match.messagesOf(queue.route(call)), "messages", Long.MAX_VALUE, deadLetter -> {
             isEmpty.set(false);
-            call.shell().out().json(explained(queue.topic(), deadLetter, true));
+            call.shell().out().json(explained(queue.topic(), deadLetter, true, decoder));
         });
         if (isEmpty.get() && match.filter.isGiven()) {
             call.shell().printStatus("No matching messages.");
@@ -213,7 +217,7 @@ public record DeadLettersCommand(CliInvocation call) {
         Json edited = call.rest()
                 .send("PATCH", queue.route(call).below("messages", place.partition(), place.offset()), change);
         call.done(
-                explained(queue.topic(), edited, true),
+                explained(queue.topic(), edited, true, PayloadDecoder.NONE),
                 "Changed message " + place + "; use 'mq dead-letters redrive' to deliver it.");
     }
 

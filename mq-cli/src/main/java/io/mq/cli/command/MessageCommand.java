@@ -3,6 +3,7 @@ package io.mq.cli.command;
 import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.MissingNames;
 import io.mq.cli.message.PartitionAndOffset;
+import io.mq.cli.message.PayloadDecoder;
 import io.mq.cli.message.Search;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -67,7 +68,9 @@ public record MessageCommand(CliInvocation call) {
                             paramLabel = "N",
                             defaultValue = "20",
                             description = "Maximum number of messages to show. Default: 20.")
-                    Long count) {
+                    Long count,
+            @Mixin ProtobufOptions protobuf) {
+        PayloadDecoder decoder = protobuf.decoder(call.shell());
         OptionValues.require(count > 0, "--count must be at least 1");
         Shell shell = call.shell();
         Route query = match.route("messages")
@@ -83,7 +86,8 @@ public record MessageCommand(CliInvocation call) {
         try (Progress progress = new Progress(shell, "searched")) {
             hasMore = Search.run(call.rest(), query, count, page -> {
                 match.messagesOf(page)
-                        .forEach(message -> found.add(call.isJson() ? message.toJson() : message.toRow()));
+                        .forEach(
+                                message -> found.add(call.isJson() ? decoder.toJson(message) : decoder.toRow(message)));
                 missing.add(page);
                 long done = scanned.addAndGet(page.number("scanned"));
                 progress.show(done, done, done + page.number("remaining"));
@@ -113,21 +117,23 @@ public record MessageCommand(CliInvocation call) {
                             names = {"--partition", "-p"},
                             paramLabel = "N",
                             description = "The message's partition. Default: 0.")
-                    Integer partition) {
+                    Integer partition,
+            @Mixin ProtobufOptions protobuf) {
+        PayloadDecoder decoder = protobuf.decoder(call.shell());
         OptionValues.require(partition == null || given.partition() == 0, "specify the partition only once");
         CliMessage message =
                 fetch(topic, partition == null ? given : new PartitionAndOffset(partition, given.offset()));
         Output out = call.shell().out();
         if (call.isJson()) {
-            out.json(message.toJson());
+            out.json(decoder.toJson(message));
         } else if (call.shell().isOutputTerminal()) {
             new Report(call.shell())
                     .fields(message.toRow()
                             .with("payload", null)
                             .with("headers", message.content().headers()));
-            out.text("\n" + PlainText.preview(message.content().payload(), SHOWN_BYTES_MAX));
+            out.text("\n" + PlainText.preview(decoder.payloadOf(message), SHOWN_BYTES_MAX));
         } else {
-            out.raw(message.content().payload());
+            out.raw(decoder.payloadOf(message));
         }
     }
 

@@ -65,10 +65,14 @@ public record CliMessage(
 
     /** Returns the message as a table row, with key and payload truncated. */
     public Json toRow() {
+        return toRow(content.payload());
+    }
+
+    Json toRow(byte[] payload) {
         return origin().with(
                         "key",
                         content.key().map(key -> PlainText.preview(key, 40)).orElse(null))
-                .with("payload", PlainText.preview(content.payload(), 100));
+                .with("payload", PlainText.preview(payload, 100));
     }
 
     private Json origin() {

@@ -29,18 +29,19 @@ public final class PrintSink implements Sink {
         this.parts = parts;
     }
 
-    public static PrintSink json(Shell shell) {
-        return new PrintSink(shell.out(), List.of(message -> bytes(PlainText.lines(message.toJson() + "\n"))));
+    public static PrintSink json(Shell shell, PayloadDecoder decoder) {
+        return new PrintSink(shell.out(), List.of(message -> bytes(PlainText.lines(decoder.toJson(message) + "\n"))));
     }
 
     /** @param format a format string with kcat's placeholders, such as {@code %k %s\n} */
-    public static PrintSink formatted(Shell shell, String format) {
+    public static PrintSink formatted(Shell shell, String format, PayloadDecoder decoder) {
         List<Function<CliMessage, byte[]>> parts = new ArrayList<>();
         Matcher tokens = Pattern.compile("%.?|[^%]+").matcher(format);
         while (tokens.find()) {
             String token = tokens.group();
             if (token.startsWith("%")) {
-                parts.add(shell.isOutputTerminal() ? field(token).andThen(PrintSink::shown) : field(token));
+                Function<CliMessage, byte[]> field = field(token, decoder);
+                parts.add(shell.isOutputTerminal() ? field.andThen(PrintSink::shown) : field);
             } else {
                 byte[] literal =
                         bytes(token.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0"));
@@ -50,9 +51,9 @@ public final class PrintSink implements Sink {
         return new PrintSink(shell.out(), parts);
     }
 
-    private static Function<CliMessage, byte[]> field(String placeholder) {
+    private static Function<CliMessage, byte[]> field(String placeholder, PayloadDecoder decoder) {
         return switch (placeholder) {
-            case "%s" -> message -> message.content().payload();
+            case "%s" -> decoder::payloadOf;
             case "%S" -> message -> bytes(message.content().payload().length);
             case "%k" -> message -> message.content().key().orElse(new byte[0]);
             case "%h" ->

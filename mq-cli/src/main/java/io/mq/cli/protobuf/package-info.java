@@ -1,0 +1,2 @@
+/** Decodes protobuf payloads with a descriptor set that the user supplies. */
+package io.mq.cli.protobuf;
