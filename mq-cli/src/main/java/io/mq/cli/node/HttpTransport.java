@@ -9,6 +9,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
@@ -67,8 +68,7 @@ final class HttpTransport {
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {
             throw ExitException.failed(
-                    "the TLS connection to %s failed: %s; use --ca to specify the CA that signed the node's certificate"
-                            .formatted(server, e.getMessage()));
+                    "the TLS connection to %s failed: %s; %s".formatted(server, e.getMessage(), tlsAdvice(e)));
         } catch (SocketTimeoutException e) {
             throw ExitException.failed("%s did not respond in time%s".formatted(server, outcomeWarning));
         } catch (IOException | HttpException e) {
@@ -77,6 +77,12 @@ final class HttpTransport {
                     "%s sent no valid HTTP response%s; --server must be a node's HTTP address, with https:// if it uses TLS"
                             .formatted(server, outcomeWarning));
         }
+    }
+
+    private static String tlsAdvice(SSLException failure) {
+        return failure.getCause() instanceof CertificateException
+                ? "use --ca to specify the CA that signed the node's certificate, and a host name from that certificate"
+                : "retry if the node is still starting, or check that it uses TLS on this port";
     }
 
     private ClassicHttpRequest request(String method, Route route, String body, String accept) {

@@ -161,11 +161,9 @@ public final class RestClient {
     }
 
     private String unexpectedResponse(Response response) {
-        return "unexpected response from %s (HTTP %s), which is not an mq node or is not ready: %s"
-                .formatted(
-                        target.server(),
-                        response.status(),
-                        PlainText.preview(response.body().strip().getBytes(UTF_8), 200));
+        String body = PlainText.preview(response.body().strip().getBytes(UTF_8), 200);
+        return "unexpected response from %s (HTTP %s), which is still starting or is not an mq node%s"
+                .formatted(target.server(), response.status(), response.body().isBlank() ? "" : ": " + body);
     }
 
     private String errorMessage(Json problem) {

@@ -97,6 +97,27 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
+    void handshakeFailureWithoutACertificateDoesNotBlameTheCa() throws IOException {
+        try (ServerSocket starting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<TestShell.Result> result = CompletableFuture.supplyAsync(
+                    () -> describe("https://127.0.0.1:" + starting.getLocalPort(), "--ca ca.pem"));
+            try (Socket client = starting.accept()) {
+                client.shutdownOutput();
+
+                assertThat(result.join().failed(1)).contains("still starting").doesNotContain("--ca");
+            }
+        }
+    }
+
+    @Test
+    void emptyErrorResponseSuggestsThatTheNodeIsStarting() {
+        status = 500;
+        responder = request -> "";
+
+        assertThat(describe(url, "").failed(1).strip()).endsWith("is still starting or is not an mq node");
+    }
+
+    @Test
     void hostNameMismatchSendsNoRequest() {
         assertThat(describe(secureUrl.replace("127.0.0.1", "localhost"), "--ca ca.pem")
                         .failed(1))
