@@ -1,6 +1,7 @@
 package io.mq.grpc.forward;
 
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -83,6 +84,17 @@ final class LeaderConnection {
                     isReadOnly(method)
                             ? BrokerException.notLeading(text)
                             : BrokerException.of(Reason.OUTCOME_UNKNOWN, text));
+        }
+
+        /** Returns the error for a call that timed out before it could be sent to the leader. */
+        StatusRuntimeException notConnected() {
+            String why = channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE
+                    ? "the connection or its TLS handshake failed"
+                    : "no connection was ready within %d s, so a node or the network may be overloaded"
+                            .formatted(Router.LEADER_WAIT.toSeconds());
+            return StatusMapping.toException(BrokerException.notLeading(
+                    "the leader, node '%s' at %s, cannot be reached from this node: %s; retry, or use another node"
+                            .formatted(leader.nodeId(), leader.grpc(), why)));
         }
 
         private static boolean isReadOnly(MethodDescriptor<?, ?> method) {
@@ -245,10 +257,7 @@ final class LeaderConnection {
         if (call.link() == null) {
             return StatusMapping.toException(Router.noLeader());
         }
-        NodeAddresses leader = call.link().leader();
-        String why = "the leader, node '%s' at %s, cannot be reached from this node; retry, or use another node"
-                .formatted(leader.nodeId(), leader.grpc());
-        return StatusMapping.toException(BrokerException.notLeading(why));
+        return call.link().notConnected();
     }
 
     /**
