@@ -32,6 +32,10 @@ public record Findings(
     /** @param payloadBytes the stored size of the payload; the payload in {@code record} may be truncated */
     public record Hit(Place place, Instant appendTime, Record record, int payloadBytes) {
 
+        public boolean isTruncated() {
+            return record.payload().remaining() < payloadBytes;
+        }
+
         /** Returns a copy, so that a small record does not keep its whole batch on the heap. */
         Hit detached(int payloadBytesMax) {
             Record kept = new Record(

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupSample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,18 +45,7 @@ class BrokerGaugesTest {
     void timeLagIsAgeOfOldestUnconsumedMessage(GroupRecord.Kind kind) {
         broker.groups()
                 .configurer()
-                .alter(
-                        "g",
-                        new GroupSettings.Change(
-                                Optional.of(kind),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()))
+                .alter("g", new GroupChange().kind(kind).build())
                 .join();
         for (int i = 0; i < 3; i++) {
             fixture.publish("t", 1, "m");

@@ -18,7 +18,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
@@ -90,18 +90,7 @@ class FilteredReadingTest {
         fixture.broker()
                 .groups()
                 .configurer()
-                .alter(
-                        group,
-                        new GroupSettings.Change(
-                                Optional.empty(),
-                                Optional.of(text),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()))
+                .alter(group, new GroupChange().filter(text).build())
                 .join();
     }
 

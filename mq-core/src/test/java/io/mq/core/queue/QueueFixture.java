@@ -12,7 +12,7 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.overview.Stall;
 import io.mq.core.queue.Settlement.Action;
@@ -61,16 +61,11 @@ abstract class QueueFixture {
                 .configurer()
                 .alter(
                         GROUP,
-                        new GroupSettings.Change(
-                                Optional.empty(),
-                                Optional.of(filter),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(maxAttempts),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(then),
-                                Optional.empty()))
+                        new GroupChange()
+                                .filter(filter)
+                                .maxAttempts(maxAttempts)
+                                .afterLastAttempt(then)
+                                .build())
                 .join();
     }
 

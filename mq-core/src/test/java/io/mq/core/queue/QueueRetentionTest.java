@@ -11,6 +11,7 @@ import io.mq.batch.Records;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Lifetime;
@@ -44,16 +45,8 @@ class QueueRetentionTest extends QueueFixture {
     }
 
     private CompletableFuture<GroupSettings> createQueue(String group, String filter, String... topics) {
-        GroupSettings.Change change = new GroupSettings.Change(
-                Optional.of(GroupRecord.Kind.QUEUE),
-                Optional.of(filter),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        GroupSettings.Change change =
+                new GroupChange().kind(GroupRecord.Kind.QUEUE).filter(filter).build();
         return fixture.broker().groups().configurer().alter(group, change, List.of(topics));
     }
 

@@ -11,8 +11,8 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Lifetime;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.TopicConfig;
@@ -279,18 +279,7 @@ class QueuesTest extends QueueFixture {
         fixture.broker()
                 .groups()
                 .configurer()
-                .alter(
-                        GROUP,
-                        new GroupSettings.Change(
-                                Optional.of(GroupRecord.Kind.QUEUE),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()))
+                .alter(GROUP, new GroupChange().kind(GroupRecord.Kind.QUEUE).build())
                 .join();
 
         assertThat(texts(receive(3))).containsExactly("m2");

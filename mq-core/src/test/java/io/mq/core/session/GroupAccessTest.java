@@ -8,11 +8,11 @@ import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.Reason;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,16 +38,8 @@ class GroupAccessTest extends SessionFixture {
 
     private static GroupSettings alter(
             Session session, String group, String filter, Integer maxAttempts, String... topics) {
-        GroupSettings.Change change = new GroupSettings.Change(
-                Optional.empty(),
-                Optional.ofNullable(filter),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.ofNullable(maxAttempts),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        GroupSettings.Change change =
+                new GroupChange().filter(filter).maxAttempts(maxAttempts).build();
         return session.queues().alterGroup(group, change, List.of(topics)).join();
     }
 

@@ -55,7 +55,7 @@ public final class ScheduleJson {
                     content.encoding(),
                     content.headers(),
                     stored.payloadBytes(),
-                    stored.record().payload().remaining() < stored.payloadBytes());
+                    stored.isTruncated());
         }
     }
 

@@ -47,7 +47,7 @@ public final class SearchJson {
                     content.encoding(),
                     content.headers(),
                     hit.payloadBytes(),
-                    hit.record().payload().remaining() < hit.payloadBytes());
+                    hit.isTruncated());
         }
     }
 

@@ -68,9 +68,15 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
     public static Stream<AnnotatedElement> queryParameters(Method method) {
         return Stream.of(method.getParameters())
                 .<AnnotatedElement>flatMap(parameter -> parameter.isAnnotationPresent(BeanParam.class)
-                        ? Stream.of(parameter.getType().getDeclaredFields())
+                        ? fields(parameter.getType())
                         : Stream.of(parameter))
                 .filter(declared -> declared.isAnnotationPresent(QueryParam.class));
+    }
+
+    private static Stream<AnnotatedElement> fields(Class<?> type) {
+        return type == null
+                ? Stream.empty()
+                : Stream.concat(fields(type.getSuperclass()), Stream.of(type.getDeclaredFields()));
     }
 
     private static void requireDeclared(Collection<?> names, List<String> known, Optional<String> extraPrefix) {

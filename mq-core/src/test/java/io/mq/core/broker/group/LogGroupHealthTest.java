@@ -15,6 +15,7 @@ import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.Attention;
 import io.mq.core.overview.GroupSample;
@@ -80,18 +81,7 @@ class LogGroupHealthTest {
         fixture.broker()
                 .groups()
                 .configurer()
-                .alter(
-                        "g",
-                        new GroupSettings.Change(
-                                Optional.empty(),
-                                Optional.of(text),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()))
+                .alter("g", new GroupChange().filter(text).build())
                 .join();
     }
 
