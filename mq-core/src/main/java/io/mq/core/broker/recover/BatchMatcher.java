@@ -94,8 +94,9 @@ final class BatchMatcher {
         for (Journaled batch : batches) {
             if (batch.offset < 0) {
                 pending.add(batch);
-            } else if (batch.offset >= next) {
-                fill(pending, new Range(next, batch.offset), gaps);
+            } else if (batch.offset + batch.fingerprint.count > next) {
+                // After a trim, the log may start inside this batch.
+                fill(pending, new Range(Math.min(next, batch.offset), batch.offset), gaps);
                 pending.clear();
                 next = batch.offset + batch.fingerprint.count;
                 hasMatch = true;

@@ -225,8 +225,10 @@ class SnapshotRestoreTest {
                 SampleSnapshot.node(directory, new NioDisk()).withObjectStore(store)) {
             Broker broker = original.start();
             original.create("t", 1);
-            original.publish("t", "trimmed");
-            original.publish("t", "kept");
+            RecordBatch batch = RecordBatch.of(List.of(Records.record("trimmed"), Records.record("kept")));
+            broker.batchPublisher()
+                    .publish("t", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)
+                    .join();
             Trims.trim(broker, "t", 1);
             String job = broker.snapshots().create(false).id();
             await().atMost(Duration.ofMinutes(1))

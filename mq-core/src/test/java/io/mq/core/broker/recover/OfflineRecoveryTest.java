@@ -666,4 +666,23 @@ class OfflineRecoveryTest {
         assertThat(node.broker().topics().describe("orders").messages()).isOne();
         assertThat(read("orders", 3)).containsExactly("m3-text");
     }
+
+    @Test
+    void trimInsideABatchStillLetsTheJournalReplaceTheNextBatch() throws IOException {
+        start();
+        RecordBatch batch = RecordBatch.of(List.of(record("m0-text"), record("m1-text")));
+        node.broker()
+                .batchPublisher()
+                .publish("orders", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)
+                .join();
+        publish("m2-text", "m3-text");
+        Trims.trim(node.broker(), "orders", 1);
+        await().until(() ->
+                node.store().load().rows(Logs.LOGS).values().stream().anyMatch(log -> log.start() == 1));
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m2-text");
+
+        assertThat(recover()).contains("1 copied from the journal");
+        assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text");
+    }
 }
