@@ -35,7 +35,7 @@ const SCALARS = {
   enum: [WIRE.varint, int32],
   int32: [WIRE.varint, int32],
   uint32: [WIRE.varint, bytes => int32(bytes) >>> 0],
-  sint32: [WIRE.varint, bytes => Number(zigzag(varintOf(bytes)))],
+  sint32: [WIRE.varint, bytes => Number(zigzag(BigInt.asUintN(32, varintOf(bytes))))],
   int64: [WIRE.varint, bytes => String(BigInt.asIntN(64, varintOf(bytes)))],
   uint64: [WIRE.varint, bytes => String(varintOf(bytes))],
   sint64: [WIRE.varint, bytes => String(zigzag(varintOf(bytes)))],
@@ -80,9 +80,12 @@ const zeroOf = ({ kind }) => new Uint8Array(kind === 'message' || SCALARS[kind][
 function decodeField(schema, { kind, typeName = '', isRepeated }, values, depth) {
   const type = typeOf(schema, typeName);
   /** @param {Uint8Array} bytes */
-  const one = bytes => (kind === 'message'
-    ? decode(schema, typeName, bytes, { depth: depth + 1 })
-    : type.values?.[int32(bytes)] ?? SCALARS[kind][1](bytes));
+  const one = bytes => {
+    if (kind === 'message') {
+      return decode(schema, typeName, bytes, { depth: depth + 1 });
+    }
+    return typeName === '.google.protobuf.NullValue' ? null : type.values?.[int32(bytes)] ?? SCALARS[kind][1](bytes);
+  };
   if (type.isMapEntry) {
     return Object.fromEntries(values.map(one).map(({ key, value }) => [key, value]));
   }
@@ -92,6 +95,20 @@ function decodeField(schema, { kind, typeName = '', isRepeated }, values, depth)
   // Several occurrences of a message are merged. Of a scalar, the last one counts.
   const isMerged = kind === 'message' && values.length > 1;
   return one(isMerged ? Uint8Array.from(values.flatMap(bytes => [...bytes])) : values[values.length - 1]);
+}
+
+/**
+ * Records one occurrence of a field. A member of a oneof replaces the member that was set before.
+ *
+ * @type {(found: Map<Field, Uint8Array[]>, field: Field, values: Uint8Array[]) => void}
+ */
+function addValues(found, field, values) {
+  const all = found.get(field) ?? [];
+  if (field.oneof !== undefined) {
+    [...found.keys()].filter(other => other.oneof === field.oneof).forEach(other => found.delete(other));
+  }
+  values.forEach(value => all.push(value));
+  found.set(field, all);
 }
 
 /**
@@ -129,9 +146,7 @@ export function decode(schema, typeName, bytes, { isCut = false, depth = 0 } = {
     const field = fields[occurrence.number];
     const values = field && valuesIn(field, occurrence);
     if (values) {
-      const all = found.get(field) ?? [];
-      values.forEach(value => all.push(value));
-      found.set(field, all);
+      addValues(found, field, values);
     } else {
       unknown.add(occurrence.number);
     }

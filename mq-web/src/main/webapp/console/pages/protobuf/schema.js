@@ -3,7 +3,7 @@
 import { readFields, stringOf, varintOf } from './wire.js';
 
 /**
- * @typedef {{name: string, kind: string, typeName?: string, isRepeated?: boolean}} Field
+ * @typedef {{name: string, kind: string, typeName?: string, isRepeated?: boolean, oneof?: number}} Field
  * @typedef {{fields?: Record<number, Field>, isMapEntry?: boolean, values?: Record<number, string>}} Type
  *   A message has `fields` and an enum has `values`, both by number.
  * @typedef {Record<string, Type>} Schema Types by their full name, which begins with a dot.
@@ -16,7 +16,7 @@ const LABEL_REPEATED = 3;
 const FILE = { name: 1, package: 2, imports: 3, messages: 4, enums: 5 };
 const MESSAGE = { name: 1, fields: 2, messages: 3, enums: 4, options: 7 };
 const MESSAGE_OPTIONS = { mapEntry: 7 };
-const FIELD = { name: 1, number: 3, label: 4, kind: 5, typeName: 6, jsonName: 10 };
+const FIELD = { name: 1, number: 3, label: 4, kind: 5, typeName: 6, oneof: 9, jsonName: 10 };
 const ENUM = { name: 1, values: 2 };
 const ENUM_VALUE = { name: 1, number: 2 };
 
@@ -60,6 +60,7 @@ const messageType = message => ({
     kind: KINDS[field.integer(FIELD.kind)],
     typeName: field.text(FIELD.typeName),
     isRepeated: field.integer(FIELD.label) === LABEL_REPEATED,
+    oneof: field.all(FIELD.oneof).length > 0 ? field.integer(FIELD.oneof) : undefined,
   }])),
 });
 

@@ -39,11 +39,12 @@ const TYPES = {
   'ListValue': wrapper(nested('value', 'Value', true), []),
   'Value': {
     fields: {
-      2: scalar('value', 'double'),
-      3: scalar('value', 'string'),
-      4: scalar('value', 'bool'),
-      5: nested('value', 'Struct'),
-      6: nested('value', 'ListValue'),
+      1: { ...scalar('null', 'enum'), oneof: 0 },
+      2: { ...scalar('value', 'double'), oneof: 0 },
+      3: { ...scalar('value', 'string'), oneof: 0 },
+      4: { ...scalar('value', 'bool'), oneof: 0 },
+      5: { ...nested('value', 'Struct'), oneof: 0 },
+      6: { ...nested('value', 'ListValue'), oneof: 0 },
     },
     toJson: ({ value = null }) => value,
   },

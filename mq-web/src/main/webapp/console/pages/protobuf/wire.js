@@ -61,17 +61,23 @@ class Reader {
     if (number === 0 || depth > DEPTH_MAX) {
       throw new Error('it has an invalid field');
     }
-    return { number, wireType, bytes: wireType === WIRE.groupStart ? this.group(depth + 1) : this.value(wireType) };
+    const bytes = wireType === WIRE.groupStart ? this.group(number, depth + 1) : this.value(wireType);
+    return { number, wireType, bytes };
   }
 
-  /** @param {number} depth */
-  group(depth) {
+  /**
+   * @param {number} number
+   * @param {number} depth
+   */
+  group(number, depth) {
     const start = this.rest;
     while ((this.rest[0] & 7) !== WIRE.groupEnd) {
       this.field(depth);
     }
     const content = start.subarray(0, start.length - this.rest.length);
-    this.varint();
+    if (Number(varintOf(this.varint())) >>> 3 !== number) {
+      throw new Error('it has a group with the wrong end tag');
+    }
     return content;
   }
 }

@@ -66,7 +66,13 @@ record PayloadConsoleChecks(Browser browser, Api api) {
                     TYPE_MESSAGE,
                     ".google.protobuf.Any",
                     "{type_url: 'x/shop.Order' value: '\\x08\\x07\\x78\\x01'}",
-                    "{ \"@type\": \"x/shop.Order\", \"id\": \"7\", \"@unknownFields\": [ 15 ] }"));
+                    "{ \"@type\": \"x/shop.Order\", \"id\": \"7\", \"@unknownFields\": [ 15 ] }"),
+            new Sample(
+                    "twice",
+                    TYPE_MESSAGE,
+                    ".google.protobuf.Any",
+                    "{type_url: 'x/shop.Order' value: '\\xa0\\x01\\x01\\xa8\\x01\\x02'}",
+                    "{ \"@type\": \"x/shop.Order\", \"card\": 2 }"));
 
     void jsonFieldsAreFilteredAndShownAsColumns() throws IOException {
         api.createTopic("sales");
@@ -160,6 +166,17 @@ record PayloadConsoleChecks(Browser browser, Api api) {
                 field.setTypeName(sample.typeName());
             }
         }
+        order.addOneofDeclBuilder().setName("payment");
+        order.addFieldBuilder()
+                .setName("cash")
+                .setNumber(20)
+                .setType(TYPE_INT32)
+                .setOneofIndex(0);
+        order.addFieldBuilder()
+                .setName("card")
+                .setNumber(21)
+                .setType(TYPE_INT32)
+                .setOneofIndex(0);
         List<FileDescriptor> imports = List.of(
                 Timestamp.getDescriptor().getFile(),
                 Struct.getDescriptor().getFile(),
