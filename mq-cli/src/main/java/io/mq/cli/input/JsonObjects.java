@@ -11,6 +11,9 @@ final class JsonObjects {
 
     static final String PLAIN_INPUT_HINT = "without --json, lines are published unchanged";
 
+    /** The nesting limit of Gson, which reports deeper input as malformed. */
+    private static final int DEPTH_MAX = 255;
+
     private final Lines in;
     private long line = 1;
     private int previous;
@@ -24,14 +27,14 @@ final class JsonObjects {
 
     /** Returns the next object, whose syntax the caller must check, or null at the end of the input. */
     byte[] next() {
-        int next = readToken();
+        int next = readTokenBetweenObjects();
         if (isInArray && next == ',') {
             return object(readToken());
         }
         while (next == (isInArray ? ']' : '[')) {
             isInArray = !isInArray;
             hadArray = true;
-            next = readToken();
+            next = readTokenBetweenObjects();
             if (isInArray && next != ']') {
                 return object(next);
             }
@@ -61,6 +64,7 @@ final class JsonObjects {
         }
         in.mark();
         int last = first;
+        int arrayDepth = 0;
         for (int depth = 1; depth > 0; ) {
             int next = readToken();
             // Notice a missing brace where the next object begins, because a pipe may never end.
@@ -70,8 +74,15 @@ final class JsonObjects {
             switch (next) {
                 case '{' -> depth++;
                 case '}' -> depth--;
+                case '[' -> arrayDepth++;
+                case ']' -> arrayDepth--;
                 case '"' -> skipString();
                 default -> {}
+            }
+            if (depth + arrayDepth > DEPTH_MAX) {
+                throw failure(
+                        startLine,
+                        "the JSON is nested more than " + DEPTH_MAX + " levels deep; write the payload as a string");
             }
             last = next;
         }
@@ -84,6 +95,15 @@ final class JsonObjects {
                 throw failure(line, "a JSON string is not closed");
             }
         }
+    }
+
+    /** Also skips byte order marks, because each of several concatenated files may begin with one. */
+    private int readTokenBetweenObjects() {
+        int next = readToken();
+        while (next == 0xef && in.read() == 0xbb && in.read() == 0xbf) {
+            next = readToken();
+        }
+        return next;
     }
 
     /** Returns the next byte that is not white space, or -1. */

@@ -115,6 +115,21 @@ class InputMessagesTest {
     }
 
     @Test
+    void concatenatedFilesMayEachHaveAByteOrderMark() throws IOException {
+        assertThat(read(expand("ï»¿{'payload':1}\r\nï»¿[{'payload':2}]ï»¿ï»¿{'payload':3}")))
+                .containsExactly("- 1 {}", "- 2 {}", "- 3 {}");
+    }
+
+    @Test
+    void nestingBeyondTheLimitIsRefusedWithItsCause() throws IOException {
+        String deepest = "[".repeat(254) + "]".repeat(254);
+
+        assertThat(read(expand("{'payload':" + deepest + "}"))).hasSize(1);
+        assertThatThrownBy(() -> read(expand("{'payload':[" + deepest + "]}")))
+                .hasMessageContaining("more than 255 levels");
+    }
+
+    @Test
     void encodingOptionAppliesOnlyWhereNoneIsStated() throws IOException {
         encoding = Optional.of(Encoding.UTF8);
 
