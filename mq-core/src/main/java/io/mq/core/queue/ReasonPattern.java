@@ -22,6 +22,9 @@ final class ReasonPattern {
     /** Enough for the longest label of a code with its punctuation. */
     private static final int LABEL_CHARS_MAX = 20;
 
+    /** Colours and cursor movements in a program's error output. Their digits would mask the next word. */
+    private static final Pattern TERMINAL_ESCAPE = Pattern.compile("(?:\\e[\\[(]|\\x9b)[0-?]{0,64}+[@-~]");
+
     private static final Pattern IPV6_OR_MAC = Pattern.compile("(?:\\p{XDigit}{0,4}+:){2,7}\\p{XDigit}{1,4}");
     private static final Pattern ID_WITHOUT_DIGITS =
             Pattern.compile("[a-f]{8,}+|[A-F]{8,}+|[a-z]++_(?=(?:[a-z]*+[A-Z]){4})[A-Za-z]{14,}+");
@@ -52,7 +55,7 @@ final class ReasonPattern {
     }
 
     static String of(String reason) {
-        return new ReasonPattern(reason).build();
+        return new ReasonPattern(TERMINAL_ESCAPE.matcher(reason).replaceAll("")).build();
     }
 
     private String build() {

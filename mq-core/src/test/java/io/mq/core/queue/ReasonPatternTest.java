@@ -58,6 +58,12 @@ class ReasonPatternTest {
     }
 
     @Test
+    void terminalEscapesAreDropped() {
+        assertThat(ReasonPattern.of("\033[2J\033[1;31mTimeout\033(B\033[m for 17"))
+                .isEqualTo("Timeout for <*>");
+    }
+
+    @Test
     void randomIdsShareOnePattern() {
         Random random = new Random(1);
         for (int i = 0; i < 10_000; i++) {
