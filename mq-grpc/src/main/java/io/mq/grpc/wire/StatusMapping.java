@@ -23,6 +23,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Maps broker errors to and from gRPC statuses. No other class does this mapping. */
 public final class StatusMapping {
@@ -34,6 +35,8 @@ public final class StatusMapping {
 
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
 
     private StatusMapping() {}
 
@@ -67,7 +70,7 @@ public final class StatusMapping {
         Failed.Builder failed = Failed.newBuilder()
                 .setCode(codeOf(refusal.reason().kind()).value())
                 .setReason(refusal.reason().name())
-                .setMessage(refusal.getMessage())
+                .setMessage(printableMessage(refusal))
                 .setRetryable(isRetryable(refusal.reason()));
         refusal.retryAfter().ifPresent(delay -> failed.setRetryAfter(Times.toProto(delay)));
         return failed.build();
@@ -134,9 +137,10 @@ public final class StatusMapping {
     }
 
     private static Status toStatus(BrokerException e) {
+        String message = printableMessage(e);
         Status.Builder status = Status.newBuilder()
                 .setCode(codeOf(e.reason().kind()).value())
-                .setMessage(e.getMessage())
+                .setMessage(message)
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason(e.reason().name())
                         .setDomain(DOMAIN)
@@ -148,7 +152,7 @@ public final class StatusMapping {
                     .addFieldViolations(FieldViolation.newBuilder()
                             .setField(field)
                             .setReason(e.reason().name())
-                            .setDescription(e.getMessage()))
+                            .setDescription(message))
                     .build()));
         }
         e.retryAfter()
@@ -156,6 +160,14 @@ public final class StatusMapping {
                         .setRetryDelay(Times.toProto(delay))
                         .build())));
         return status.build();
+    }
+
+    /** Errors quote the client's input, and clients write them to terminals and logs. */
+    private static String printableMessage(BrokerException e) {
+        return CONTROL_CHARACTER
+                .matcher(e.getMessage())
+                .replaceAll(
+                        control -> "\\\\x%02x".formatted((int) control.group().charAt(0)));
     }
 
     private static Code codeOf(Kind kind) {

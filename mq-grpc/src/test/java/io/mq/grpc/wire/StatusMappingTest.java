@@ -145,6 +145,14 @@ class StatusMappingTest {
     }
 
     @Test
+    void controlCharactersInAnErrorAreEscaped() {
+        BrokerException refusal = BrokerException.of(Reason.INVALID_NAME, "ä\033[2J\nb");
+
+        assertThatEnd(StatusMapping.toException(refusal)).hasText("ä\\x1b[2J\\x0ab");
+        assertThat(StatusMapping.toFailed(refusal).getMessage()).isEqualTo("ä\\x1b[2J\\x0ab");
+    }
+
+    @Test
     void statusExceptionIsReturnedUnchanged() {
         StatusRuntimeException status =
                 Status.DATA_LOSS.withDescription("as it is").asRuntimeException();
