@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.client.ClientListing;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +45,7 @@ class DeadPeerTest {
             var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
             SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
             await().until(() -> server.broker().status().subscriptions() == 2);
+            assertThat(openSockets()).isEqualTo(2);
 
             proxy.freeze();
             long start = System.nanoTime();
@@ -52,7 +56,14 @@ class DeadPeerTest {
             assertThat(successor.end()).isEmpty();
             await().until(() -> server.broker().status().subscriptions() == 1);
             assertIsClosedByTheServer(silentSocket);
+            await().until(() -> openSockets() == 1);
         }
+    }
+
+    private int openSockets() {
+        var reports = Map.of(
+                server.broker().status().nodeId(), server.sessions().clients().report());
+        return ClientListing.of(reports, List.of()).clients().size();
     }
 
     /** The server also closes a connection that never sends anything. */

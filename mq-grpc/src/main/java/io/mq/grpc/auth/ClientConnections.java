@@ -6,6 +6,7 @@ import io.grpc.ServerTransportFilter;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.session.ClientConnection;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
+import io.mq.grpc.transport.LingerLimit;
 import java.util.Optional;
 
 /** Gives each connection a {@link ClientConnection}, a {@link ConnectionLoginThrottle} and a {@link ListedConnection}. */
@@ -42,6 +43,7 @@ public final class ClientConnections extends ServerTransportFilter {
 
     @Override
     public Attributes transportReady(Attributes attributes) {
+        outboundFlows.socket(attributes).ifPresent(LingerLimit::applyTo);
         return attributes.toBuilder()
                 .set(KEY, new ClientConnection())
                 .set(LOGIN_THROTTLE, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
