@@ -57,7 +57,7 @@ public final class TailCommand implements Runnable {
                 Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
             TailCommand tail = (TailCommand) command.userObject();
             String next = arguments.isEmpty() ? "" : arguments.peek();
-            if (next.matches("(?s)(?!--?[a-zA-Z]).*%[sSkKhtpoTR].*")) {
+            if (next.matches("(?s)(?!--?[a-zA-Z]).*%[sSkKhtpoTR](?![a-z]).*")) {
                 tail.print.setFormat(arguments.pop());
                 return true;
             }
