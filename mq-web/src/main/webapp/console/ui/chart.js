@@ -64,7 +64,7 @@ function Chart({ title, now, unit, points, format = compact, tone = 'accent' }) 
   return html`
     <section class="card chart">
       <h2>${title}</h2>
-      <p><strong>${format(value)}</strong> ${unit} ${at && `at ${clock(at * 1000)}`}</p>
+      <p><strong>${format(value)}</strong> ${value === 1 ? unit?.replace(/s$/, '') : unit} ${at && `at ${clock(at * 1000)}`}</p>
       <div ref=${element} class="plot ${tone}" role="img" aria-label="${title} over time, at most ${format(peak)}" />
     </section>`;
 }

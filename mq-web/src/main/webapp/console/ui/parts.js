@@ -78,9 +78,9 @@ export const Empty = ({ title, command, children }) => html`
     ${command && html`<code class="command">${command}</code>`}
   </div>`;
 
-export const Notice = ({ tone = 'warning', text }) => html`
+export const Notice = ({ tone = 'warning', text, children }) => html`
   <p class="notice ${tone}" role=${tone === 'critical' ? 'alert' : 'status'}>
-    <${Icon} name=${tone} /><${Text} value=${sentence(text)} />
+    <${Icon} name=${tone} /><${Text} value=${sentence(text)} />${children}
   </p>`;
 
 export const Failure = ({ problem }) => problem && html`<${Notice} tone="critical" text=${problem.message} />`;

@@ -27,7 +27,7 @@ const COLUMNS = [
 export const Memory = ({ nodeId, shares }) => html`
   <details>
     <summary>
-      Memory: ${bytes(sum(shares, 'usedBytes'))} of ${bytes(sum(shares, 'limitBytes'))}
+      Memory budget: ${bytes(sum(shares, 'usedBytes'))} of ${bytes(sum(shares, 'limitBytes'))}
       ${warning(sum(shares, 'refusals'))}
     </summary>
     <${Table} label="Memory of ${nodeId}" columns=${COLUMNS} rows=${shares} />

@@ -38,7 +38,7 @@ export function OpenMessages({ name, group, topics, may, query }) {
         actions=${may('group', 'seek') && queue.state !== 'leased' && actions} />`;
 }
 
-export function Why({ name, topics, query }) {
+export function Why({ name, group, topics, query }) {
   const { topic = topics[0], partition = '0', offset } = query;
   const polled = usePolled(offset && withQuery(`${queuePath({ topic, group: name })}/explain`, { partition, offset }));
   const message = withQuery(link`topics/${topic}/messages`, { message: placeOf({ partition, offset }) });
@@ -54,7 +54,8 @@ export function Why({ name, topics, query }) {
     <//>
     ${offset && html`
       <${Loaded} from=${polled}>${why => html`
-        <${Card} title=${words(why.state)} aside=${html`<a href=${message}>Show the message</a>`}>
+        <${Card} title=${why.state === 'leased' && group.ackMode !== 'QUEUE' ? 'Not committed' : words(why.state)}
+            aside=${html`<a href=${message}>Show the message</a>`}>
           <p class="stack" role="status"><${Text} value=${sentence(why.text)} /></p>
         <//>`}
       <//>`}`;

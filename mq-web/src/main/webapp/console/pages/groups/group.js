@@ -6,9 +6,10 @@ import { Opener } from '../../ui/dialog.js';
 import { stateOf } from '../../ui/figures.js';
 import { words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Badge, Heading, Loaded, Notice, Tabs } from '../../ui/parts.js';
+import { Badge, Heading, Loaded, Tabs } from '../../ui/parts.js';
 import { PurgeGroup } from '../../ui/purge.js';
 import { OpenMessages, Why } from './delivery.js';
+import { Problems } from './problems.js';
 import { Members, Progress } from './progress.js';
 import { Seek } from './seek.js';
 import { Settings } from './settings.js';
@@ -41,8 +42,9 @@ export function Group({ name, tabName, query }) {
         <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
     <//>
     <${Loaded} from=${{ ...polled, data: group }}>${() => html`
-      ${group.stalls?.map(stall => html`<${Stall} name=${name} stall=${stall} />`)}
-      ${group.problems.map(problem => html`<${Notice} text=${problem} />`)}
+      ${group.stalls?.map(stall => html`
+        <${Stall} name=${name} stall=${stall} members=${group.members} maySeek=${may('group', 'seek')} />`)}
+      <${Problems} name=${name} problems=${group.problems} hasDead=${group.topics.some(queue => queue.dead > 0)} />
       <${Tabs} tabs=${tabs} base=${link`groups/${name}`} current=${tab.name} />
       <${tab.view} name=${name} group=${group} topics=${topics} may=${may} query=${query} />`}
     <//>`;

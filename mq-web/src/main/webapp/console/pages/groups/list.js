@@ -7,7 +7,8 @@ import { sorted, Table } from '../../ui/table.js';
 
 const STATES = [
   ['', 'Any state'],
-  ...['active', 'waiting', 'stalled', 'stuck', 'idle'].map(state => [state, words(state)]),
+  ...['active', 'waiting', 'stalled', 'stuck', 'idle']
+    .map(state => [state, state === 'stuck' ? 'Stuck (any problem)' : words(state)]),
 ];
 const KINDS = [['', 'Any kind'], ['LOG', 'Log'], ['QUEUE', 'Queue']];
 const LAGS = [['', 'Any lag'], ...[1, 1000, 100_000].map(lag => [lag, `Lag of ${count(lag)} or more`])];

@@ -36,14 +36,15 @@ const whyLink = group => ({ topic, partition, committedOffset, endOffset, lag })
     Why?
   </a>`;
 
-const partitionColumns = group => [
+const partitionColumns = (group, hasOwners) => [
   TOPIC,
   figure('Partition', 'partition', count),
   figure('Committed', 'committedOffset', count, 'minor'),
   figure('End', 'endOffset', count, 'minor'),
   { label: 'Lag', look: 'number', cell: lagOf },
   { label: 'Behind by', look: 'number', cell: lagTimeOf },
-  { label: 'Member', look: 'minor short muted', cell: row => html`<${Text} value=${row.consumerId ?? '–'} />` },
+  hasOwners
+    && { label: 'Member', look: 'minor short muted', cell: row => html`<${Text} value=${row.consumerId ?? '–'} />` },
   mayOnSome('topic', 'consume') && buttons(whyLink(group)),
 ];
 
@@ -51,7 +52,7 @@ export const Progress = ({ name, group, topics }) => html`
   ${group.topics.length > 0 && html`
     <${Card} title="Queues"><${Table} label="Queues" columns=${queueColumns(name)} rows=${group.topics} /><//>`}
   <${Card} title="Partitions">
-    <${Table} label="Partitions" columns=${partitionColumns(name)} rows=${group.partitions}
+    <${Table} label="Partitions" columns=${partitionColumns(name, group.ackMode !== 'QUEUE')} rows=${group.partitions}
         empty=${html`<${Empty} title="It has read nothing yet" command=${consume(name, topics)} />`} />
   <//>
   <${Charts} subject=${{ group: name }} latest=${group} charts=${CHARTS} />`;

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import { api, path } from '../../api/client.js';
-import { FormDialog } from '../../ui/dialog.js';
+import { FormDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
 import { count, plural, readTime, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
@@ -31,9 +31,9 @@ function requestOf({ to, time: when, ...rest }) {
 }
 
 /** Moves a group only after a dry run, and by the very request whose outcome is shown. */
-export function Seek({ name, topics }) {
+export function Seek({ name, topics, partition, offset }) {
   const [topic, setTopic] = useState(topics.length === 1 ? topics[0] : '');
-  const [to, setTo] = useState(POSITIONS[0][0]);
+  const [to, setTo] = useState(offset ? 'offset' : POSITIONS[0][0]);
   const [plan, setPlan] = useState();
   const tried = useRef();
   const target = path`groups/${name}/seek`;
@@ -58,14 +58,22 @@ export function Seek({ name, topics }) {
       <div class="fields">
         <${Field} name="topic" label="Topic" initial=${topic} options=${choices} onValue=${setTopic}
             required=${!choices || to === 'offset'} />
-        <${Field} name="partition" label="Partition" placeholder="All" inputmode="numeric" disabled=${!topic} />
-        <${Field} name="to" label="Go on at" options=${POSITIONS} onValue=${setTo} />
+        <${Field} name="partition" label="Partition" placeholder="All" inputmode="numeric" disabled=${!topic}
+            initial=${partition} />
+        <${Field} name="to" label="Go on at" initial=${to} options=${POSITIONS} onValue=${setTo} />
         ${to === 'time' && html`<${Field} name="time" label="Time" required hint="15m ago, or ${time(Date.now())}" />`}
-        ${to === 'offset' && html`<${Field} name="offset" label="Offset" required inputmode="numeric" />`}
+        ${to === 'offset' && html`<${Field} name="offset" label="Offset" initial=${offset} required inputmode="numeric" />`}
       </div>
       ${plan && html`<${Plan} partitions=${plan.partitions} />`}
     <//>`;
 }
+
+/** Opens a seek of a log group to the offset after a message. */
+export const SeekPast = ({ name, topic, partition, offset }) => html`
+  <${Opener} class="small" dialog=${Seek}
+      with=${{ name, topics: [topic], partition: String(partition), offset: String(Number(offset) + 1) }}>
+    Skip the message
+  <//>`;
 
 function Plan({ partitions }) {
   const total = numbers => plural(numbers.reduce((sum, number) => sum + Math.abs(number), 0), 'message');

@@ -6,6 +6,10 @@ import { link } from '../../frame/router.js';
 import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Icon, Text } from '../../ui/parts.js';
+import { SeekPast } from './seek.js';
+
+/** The causes that point to a message that a log group cannot process. */
+const POISON_CAUSES = ['partition_stuck', 'reconnecting'];
 
 /**
  * @typedef {object} GroupStall
@@ -19,8 +23,12 @@ import { Icon, Text } from '../../ui/parts.js';
  * @property {string} [consumerId]
  */
 
-/** @param {{name: string, stall: GroupStall}} props */
-export function Stall({ name, stall: { topic, cause, description, advice, since, partition, offset, consumerId } }) {
+/**
+ * @param {{name: string, stall: GroupStall, members: {consumerId: string, connection?: string}[], maySeek: boolean}} props
+ */
+export function Stall({ name, stall, members, maySeek }) {
+  const { topic, cause, description, advice, since, partition, offset, consumerId } = stall;
+  const connection = members.find(member => member.consumerId === consumerId)?.connection;
   return html`
     <div class="notice critical" role="alert">
       <${Icon} name="critical" />
@@ -30,8 +38,9 @@ export function Stall({ name, stall: { topic, cause, description, advice, since,
         <p class="actions">
           ${mayOnSome('topic', 'consume') && html`
             <a href=${withQuery(link`groups/${name}/why`, { topic, partition, offset })}>Explain the message</a>`}
-          ${consumerId && mayOnCluster('describe') && html`
-            <a href=${withQuery('#/connections', { group: name })}>Show the connections</a>`}
+          ${connection && mayOnCluster('describe') && html`
+            <a href=${link`connections/${connection}`}>Show the member's connection</a>`}
+          ${maySeek && POISON_CAUSES.includes(cause) && html`<${SeekPast} ...${{ name, topic, partition, offset }} />`}
           ${cause === 'prepared_transaction' && html`<a href="#/transactions">Show the transactions</a>`}
         </p>
       </div>

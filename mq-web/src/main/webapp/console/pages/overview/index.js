@@ -4,7 +4,7 @@ import { usePolled } from '../../api/polling.js';
 import { link } from '../../frame/router.js';
 import { Charts } from '../../ui/chart.js';
 import { deadLettersAt, deadLink, groupLink, lagOf, lagTimeOf, quiet, stateOf, topicLink } from '../../ui/figures.js';
-import { bytes, compact, count, share } from '../../ui/format.js';
+import { bytes, compact, count, plural, share } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card, Empty, Facts, Heading, Icon, Loaded, Text } from '../../ui/parts.js';
 import { figure, Table } from '../../ui/table.js';
@@ -61,6 +61,17 @@ const attentionLink = item => html`
     <${Icon} name="next" />
   </a>`;
 
+/** Counts notes separately, because the health line does not count them. */
+function foldedLabel(attention, total) {
+  const folded = attention.slice(ATTENTION_SHOWN);
+  const notes = folded.filter(item => item.severity === 'info').length;
+  return [
+    folded.length > notes && `${folded.length - notes} more`,
+    notes > 0 && plural(notes, 'note'),
+    total > attention.length && `${count(total - attention.length)} not listed`,
+  ].filter(Boolean).join(', ');
+}
+
 function Health({ health, attention, attentionTotal }) {
   const tone = health.state === 'ok' ? 'good' : health.state;
   return html`
@@ -69,7 +80,7 @@ function Health({ health, attention, attentionTotal }) {
       ${attention.slice(0, ATTENTION_SHOWN).map(attentionLink)}
       ${attention.length > ATTENTION_SHOWN && html`
         <details class="more">
-          <summary>${attention.length - ATTENTION_SHOWN} more (${count(attentionTotal)} in all)</summary>
+          <summary>${foldedLabel(attention, attentionTotal)}</summary>
           ${attention.slice(ATTENTION_SHOWN).map(attentionLink)}
         </details>`}
     <//>`;

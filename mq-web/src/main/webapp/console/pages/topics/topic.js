@@ -7,7 +7,7 @@ import { Charts } from '../../ui/chart.js';
 import { Opener } from '../../ui/dialog.js';
 import { bytes, compact, count } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Card, Facts, Heading, Loaded, Tabs } from '../../ui/parts.js';
+import { Card, Facts, Heading, Loaded, Notice, Tabs } from '../../ui/parts.js';
 import { PurgeTopic } from '../../ui/purge.js';
 import { figure, Table } from '../../ui/table.js';
 import { GroupList } from '../groups/list.js';
@@ -33,6 +33,7 @@ export function Topic({ name, tabName, query }) {
   const [purges, setPurges] = useState(0);
   const tabs = TABS.filter(({ needs }) => !needs || may?.('topic', needs));
   const tab = tabs.find(each => each.name === tabName) ?? tabs[0];
+  const denied = TABS.find(each => each.name === tabName && each !== tab);
   return html`
     <${Heading} title=${name} parent=${{ label: 'Topics', href: '#/topics' }}>
       ${polled.data && may?.('topic', 'delete') && html`
@@ -50,6 +51,7 @@ export function Topic({ name, tabName, query }) {
         'Out/s': compact(topic.deliveredPerSecond),
         'Scheduled': count(topic.scheduled),
       }} />
+      ${denied && html`<${Notice} text="The page that you opened needs '${denied.needs}' on this topic." />`}
       <${Tabs} tabs=${tabs} base=${link`topics/${name}`} current=${tab.name} />
       <${tab.view} key=${purges} topic=${topic} may=${may} query=${query} />`}
     <//>`;

@@ -23,7 +23,7 @@ public final class ClusterConsoleChecks {
         try (Browser browser = new Browser(url)) {
             browser.open("snapshots").sees("No object store is configured", "--store-url");
             browser.open("cluster").sees("Nodes 3 of 3", "Shards led 1 of 1");
-            browser.sees("Uptime", "Memory:");
+            browser.sees("Uptime", "Memory budget:");
             browser.press("Drain " + nodeId)
                     .sees("you can stop it without a gap")
                     .check("drain");
