@@ -22,7 +22,16 @@ final class GroupHealth {
                 .flatMap(stall -> Stream.of(
                         "Group '%s' has been stalled since %s: %s."
                                 .formatted(name, stall.text("since"), stall.text("description")),
-                        "  " + stall.text("advice")))
+                        "  " + stall.text("advice") + connectionOf(group, stall.text("consumerId"))))
                 .toList();
+    }
+
+    private static String connectionOf(Json group, String consumerId) {
+        return group.objects("members").stream()
+                .filter(member -> member.text("consumerId").equals(consumerId))
+                .flatMap(member -> member.find("connection").stream())
+                .findFirst()
+                .map(" The member's connection is %s."::formatted)
+                .orElse("");
     }
 }

@@ -3,6 +3,7 @@ package io.mq.cli.command;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -17,18 +18,11 @@ public record StatusCommand(CliInvocation call) implements Runnable {
     public void run() {
         Json overview = call.rest().get(Route.of("overview"));
         Json health = overview.object("health");
-        long omitted = overview.number("attentionTotal")
-                - overview.objects("attention").size();
         call.show(
                 overview,
                 report -> report.lines(List.of(health.text("text")))
                         .table(overview.objects("attention"), "severity", "text")
-                        .lines(
-                                omitted > 0
-                                        ? List.of(
-                                                "%d more with less impact; 'mq group list --sort lag' shows all groups."
-                                                        .formatted(omitted))
-                                        : List.of())
+                        .lines(nextSteps(overview))
                         .table(
                                 List.of(overview.object("totals")),
                                 "topics",
@@ -42,5 +36,18 @@ public record StatusCommand(CliInvocation call) implements Runnable {
         if (health.text("state").equals("critical")) {
             throw ExitException.failed("the state is critical");
         }
+    }
+
+    private static List<String> nextSteps(Json overview) {
+        List<Json> items = overview.objects("attention");
+        List<String> lines = new ArrayList<>();
+        long omitted = overview.number("attentionTotal") - items.size();
+        if (omitted > 0) {
+            lines.add("%d more with less impact; 'mq group list --sort lag' shows all groups.".formatted(omitted));
+        }
+        if (items.stream().anyMatch(item -> item.text("kind").equals("dead_letters"))) {
+            lines.add("'mq dead-letters reasons GROUP' shows why messages failed; add --state parked for parked ones.");
+        }
+        return lines;
     }
 }

@@ -33,7 +33,13 @@ public record Position(boolean isLatest, Optional<Long> offset, Optional<Instant
             return new Position(
                     false, Optional.empty(), Optional.of(Instant.ofEpochMilli(Long.parseLong(text.substring(2)))));
         }
-        if (text.matches("\\d+(\\.\\.|-|:)\\d+|e@\\d+")) {
+        if (text.matches("\\d+:\\d+")) {
+            String[] parts = text.split(":", 2);
+            throw new IllegalArgumentException(
+                    "'%s' is not one position; write the offset alone (%s), and add '--partition %s'"
+                            .formatted(text, parts[1], parts[0]));
+        }
+        if (text.matches("\\d+(\\.\\.|-)\\d+|e@\\d+")) {
             throw new IllegalArgumentException(
                     "'%s' is not one position; 'mq consume' takes a range as in '--partition 0 --from 10 --to 20'"
                             .formatted(text));

@@ -54,8 +54,9 @@ final class ErrorMessages {
      * or a queue group, so the message covers both cases.
      */
     private static String wrongKind(String group) {
-        return "group '%s' is the wrong kind (log or queue) for this command; use another group,".formatted(group)
-                + " or convert a log group without members permanently with 'mq group alter %s --queue'"
-                        .formatted(group);
+        return ("group '%1$s' is the wrong kind (log or queue) for this command; use another group, skip a log group's"
+                        + " messages with 'mq group seek %1$s --to latest', or convert a log group without members"
+                        + " permanently with 'mq group alter %1$s --queue'")
+                .formatted(group);
     }
 }

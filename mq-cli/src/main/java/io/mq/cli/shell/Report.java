@@ -1,6 +1,7 @@
 package io.mq.cli.shell;
 
 import com.google.gson.JsonArray;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -69,11 +70,23 @@ public final class Report {
     private String cell(Json row, String name) {
         String text = row.members().get(name) instanceof JsonArray ? String.join(",", row.texts(name)) : row.text(name);
         if (!row.isNumber(name)) {
-            return text.isEmpty() ? "-" : PlainText.line(text);
+            return text.isEmpty() ? "-" : PlainText.line(shell.isOutputTerminal() ? rounded(name, text) : text);
         }
         if (shell.isOutputTerminal() && name.toLowerCase(Locale.ROOT).contains("bytes")) {
             return Units.size(row.number(name));
         }
         return text.contains(".") ? Units.tenths(Double.parseDouble(text)) : text;
+    }
+
+    /** Shortens a time to milliseconds, and an age to seconds. */
+    static String rounded(String name, String text) {
+        if (name.endsWith("Age") && text.matches("\\d{4,}ms")) {
+            return Units.parseDuration(text)
+                    .truncatedTo(ChronoUnit.SECONDS)
+                    .toString()
+                    .replace("PT", "")
+                    .toLowerCase(Locale.ROOT);
+        }
+        return name.endsWith("At") ? text.replaceFirst("(\\.\\d{3})\\d+Z$", "$1Z") : text;
     }
 }
