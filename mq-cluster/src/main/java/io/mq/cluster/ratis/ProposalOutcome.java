@@ -112,8 +112,9 @@ public enum ProposalOutcome {
 
     private static String leader(Throwable cause) {
         if (cause instanceof NotLeaderException notLeader && notLeader.getSuggestedLeader() != null) {
-            return "send the request to the leader, node '%s'"
-                    .formatted(notLeader.getSuggestedLeader().getId());
+            // A peer id is the node id with a suffix that users never see.
+            return "retry, because node '%s' has taken over"
+                    .formatted(notLeader.getSuggestedLeader().getId().toString().replaceFirst("\\.[^.]*$", ""));
         }
         return "no leader is known at the moment, so wait for the election";
     }

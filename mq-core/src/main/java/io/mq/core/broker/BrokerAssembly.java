@@ -387,6 +387,8 @@ final class BrokerAssembly {
         BrokerMaintenance.repeat(threads.sampler(), "scan for filtered messages", LagScanner.INTERVAL, () -> {
             var unused = scanner.advance();
         });
+        StallDetector stalls = new StallDetector(
+                shards, queues.dispatchers(), scanner, config.stallWarning(), platform.clock(), platform.nanoClock());
         Groups groups = new Groups(
                 shards,
                 subscriptions,
@@ -398,13 +400,7 @@ final class BrokerAssembly {
                 configurer,
                 queues,
                 scanner,
-                new StallDetector(
-                        shards,
-                        queues.dispatchers(),
-                        scanner,
-                        config.stallWarning(),
-                        platform.clock(),
-                        platform.nanoClock()));
+                stalls);
 
         BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
         TransactionOperations transactions = new TransactionOperations(
@@ -524,6 +520,7 @@ final class BrokerAssembly {
                         subscriptions,
                         limiter,
                         registry,
+                        stalls,
                         config.limits(),
                         status::nodeId,
                         platform.clock()),

@@ -149,10 +149,18 @@ final class BrokerGauges implements Gauges {
             partitions.add(new PartitionReading(
                     each.topic(),
                     each.partition(),
-                    each.end() - each.lag(),
+                    position(group, each),
                     new Lag(each.lag(), Math.max(0, now - oldest), oldest)));
         }
         return new GroupReading(group.group(), group.kind(), presenceOf(group), partitions, group.queues());
+    }
+
+    /** The lag of a filtered log group also falls without a consumer, so only its commits count as progress. */
+    private static long position(GroupDescription group, GroupPartition partition) {
+        long next = partition.end() - partition.lag();
+        return group.settings().isQueue() || group.settings().filter().isEmpty()
+                ? next
+                : partition.committed().orElse(next);
     }
 
     /**

@@ -55,8 +55,8 @@ public final class JournalErrors {
     static BrokerException outcomeUnknown(Throwable cause) {
         return BrokerException.caused(
                 Reason.OUTCOME_UNKNOWN,
-                "the request may or may not have been committed (%s); retry it, with the same producer sequence number if duplicates must be avoided"
-                        .formatted(cause),
+                "the request may or may not have been committed (%s); retry it. To avoid duplicates, a producer must keep its sequence number"
+                        .formatted(cause == null || cause.getMessage() == null ? cause : cause.getMessage()),
                 cause);
     }
 }

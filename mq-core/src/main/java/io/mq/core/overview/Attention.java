@@ -9,9 +9,11 @@ import io.mq.core.queue.QueueStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /** Evaluates a sample and lists the problems that need an operator's attention. */
 public final class Attention {
@@ -36,9 +38,6 @@ public final class Attention {
      */
     private static final long WORSENING_FACTOR = 10;
 
-    /** The factor for the messages of a group that has stopped although its consumers are running. */
-    private static final long STOPPED_FACTOR = 100;
-
     private final Sample sample;
     private final List<Concern> concerns = new ArrayList<>();
 
@@ -57,6 +56,20 @@ public final class Attention {
         concerns.sort(Comparator.comparing(Concern::severity)
                 .thenComparing(concern -> concern.kind().rank())
                 .thenComparingLong(concern -> -concern.weight()));
+        demoteRepeatedGroups();
+    }
+
+    /** Keeps the symptoms of one group from pushing other groups off the top of the list. */
+    private void demoteRepeatedGroups() {
+        Set<String> seen = new HashSet<>();
+        Set<Concern> repeats = new HashSet<>();
+        for (Concern concern : concerns) {
+            Optional<String> group = concern.subject().group();
+            if (group.isPresent() && !seen.add(group.get())) {
+                repeats.add(concern);
+            }
+        }
+        concerns.sort(Comparator.comparing(Concern::severity).thenComparing(repeats::contains));
     }
 
     /** Returns the concerns, by severity and then by impact. */
@@ -78,7 +91,8 @@ public final class Attention {
                 .filter(concern -> concern.severity() != Severity.INFO)
                 .count();
         return switch (severity()) {
-            case INFO -> "All is well.";
+            // The nodes are missing only if the caller may not see the cluster.
+            case INFO -> sample.nodes().isEmpty() ? "All is well in what you may see." : "All is well.";
             case WARNING ->
                 "mq is running, but %s %s attention."
                         .formatted(counted(pressing, "thing"), pressing == 1 ? "needs" : "need");
@@ -127,15 +141,14 @@ public final class Attention {
         Subject subject = Subject.ofGroup(group.name(), Optional.empty());
         List<String> problems = group.presence().problems();
         Lag lag = group.lag();
-        long stoppedWeight = STOPPED_FACTOR * Math.max(1, lag.messages());
         Optional<Stall> stall = group.presence().stalls().stream().max(Comparator.comparingLong(Stall::messages));
         stall.ifPresent(worst -> concerns.add(new Concern(
-                Severity.WARNING, Kind.GROUP_PROBLEM, stoppedWeight, () -> stallText(group.name(), worst), subject)));
+                Severity.WARNING, Kind.GROUP_PROBLEM, lag.messages(), () -> stallText(group.name(), worst), subject)));
         if (!problems.isEmpty()) {
             concerns.add(new Concern(
                     Severity.WARNING,
                     Kind.GROUP_PROBLEM,
-                    stoppedWeight,
+                    lag.messages(),
                     () -> sentence("Group", group.name(), problems.get(0)),
                     subject));
         }

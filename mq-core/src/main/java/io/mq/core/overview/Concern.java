@@ -20,7 +20,7 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
 
     /**
      * The kind of a concern. Concerns of equal severity are listed in this order, so that a likely cause (such as a
-     * missing leader) appears before its effects (such as lag). The kinds that concern groups share one rank.
+     * missing leader) appears before its effects (such as lag). Dead letters and lag share one rank.
      */
     public enum Kind {
         NO_LEADER,
@@ -32,7 +32,7 @@ public record Concern(Severity severity, Kind kind, long weight, Supplier<String
         LAG;
 
         Kind rank() {
-            return this == DEAD_LETTERS || this == LAG ? GROUP_PROBLEM : this;
+            return this == LAG ? DEAD_LETTERS : this;
         }
     }
 

@@ -35,7 +35,7 @@ public interface Gauges {
             List<PartitionReading> partitions,
             List<QueueStatistics> queues) {}
 
-    /** @param consumed the group's position, computed as the partition's end offset minus the lag */
+    /** @param consumed the group's position, which rises as the group consumes */
     record PartitionReading(String topic, int partition, long consumed, Lag lag) {}
 
     /**

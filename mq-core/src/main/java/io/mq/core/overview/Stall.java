@@ -20,17 +20,19 @@ public record Stall(
         Cause cause, String topic, int partition, long offset, String consumerId, long messages, Instant since) {
 
     private static final String RESTART_MEMBER =
-            "Check the member's log and threads, then restart it or close its connection ('mq connection list --group %1$s').";
+            "Check the member's log and threads, then restart it or use 'mq connection close'. 'mq group describe %1$s' shows its connection.";
+
+    private static final String PASS_MESSAGE =
+            "Check the consumer's log, then fix or restart it. Only if that message is at fault, skip it with 'mq group seek %1$s %2$s -p %4$s --to %5$s'.";
 
     /**
      * The likely cause of a stall. A description takes the message and the member as arguments. Advice takes the group,
-     * the topic and the message.
+     * the topic, the message, its partition and the next offset.
      */
     public enum Cause {
         NOT_COMMITTING("member '%2$s' commits nothing, starting at %1$s", RESTART_MEMBER),
-        PARTITION_STUCK(
-                "member '%2$s' does not get past %1$s, although it commits in other partitions",
-                "Look at that message. Fix the consumer, or move past the message with 'mq group seek'."),
+        PARTITION_STUCK("member '%2$s' does not get past %1$s, although it commits in other partitions", PASS_MESSAGE),
+        RECONNECTING("consumers keep reconnecting and do not get past %1$s", PASS_MESSAGE),
         UNASSIGNED(
                 "%1$s waits because no member has its partition",
                 "Check whether the members keep reconnecting ('mq connection list --group %1$s')."),
@@ -73,7 +75,7 @@ public record Stall(
     }
 
     public String advice(String group) {
-        return cause.advice.formatted(group, topic, place());
+        return cause.advice.formatted(group, topic, place(), partition, offset + 1);
     }
 
     private String place() {

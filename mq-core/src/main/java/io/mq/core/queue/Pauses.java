@@ -82,7 +82,7 @@ final class Pauses {
         return paused(
                 topic,
                 queue,
-                "the circuit breaker is open because most recent messages have failed permanently. One message is tried every 10 s; fix the consumer, or reset the circuit breaker by starting or resuming a redrive (mq dead-letters redrive)");
+                "the circuit breaker is open because most recent messages were rejected or ran out of attempts (mq dead-letters reasons). One message is tried every 10 s; fix the consumer, or reset the circuit breaker by starting or resuming a redrive (mq dead-letters redrive)");
     }
 
     private static String paused(Topic topic, QueueId queue, String why) {

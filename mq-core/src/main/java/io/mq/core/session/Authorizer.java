@@ -198,6 +198,14 @@ public final class Authorizer {
         }
     }
 
+    /** @param purpose names the request in the error, where the operation's name alone would mislead */
+    void require(Operation operation, Kind kind, String name, String purpose) {
+        if (!allows(operation, kind, name)) {
+            Resource resource = requireValid(new Resource(kind, name));
+            throw refused(operation, resource, "%s, which needs '%s' on %s".formatted(purpose, operation, resource));
+        }
+    }
+
     /** Returns whether the caller may know that the resource exists. */
     public boolean sees(Kind kind, String name) {
         return identity == null || known().permissions.isVisible(kind, name);
@@ -230,11 +238,15 @@ public final class Authorizer {
 
     /** Creates the error for a denied operation. The error does not reveal whether the resource exists. */
     private BrokerException refused(Operation operation, Resource resource) {
+        return refused(operation, requireValid(resource), "%s %s".formatted(operation, resource));
+    }
+
+    private static Resource requireValid(Resource resource) {
         if (resource.kind() != Kind.CLUSTER) {
             // Reject an invalid name first, so that arbitrary input is not copied into the message or the audit log.
             Names.requireValid(resource.kind().toString(), resource.name(), Names.CHARS_MAX);
         }
-        return refused(operation, resource, "%s %s".formatted(operation, resource));
+        return resource;
     }
 
     /** @param action describes the denied operation in the error message */

@@ -39,7 +39,7 @@ public final class ClientsSession {
     }
 
     public CompletableFuture<Void> disconnect(String id) {
-        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name(), "close connections");
         return clients.list().thenCompose(all -> {
             ClientDescription client = all.require(id);
             // The id means nothing once the connection is gone, so the audit log also says whose it was.

@@ -28,15 +28,15 @@ public final class PurgeSession {
     /** @param before {@link StartPosition#LATEST} to delete all messages */
     public CompletableFuture<Purged> topic(
             String topic, OptionalInt partition, StartPosition before, PurgeOptions options) {
-        authorizer.require(Operation.DELETE, Kind.TOPIC, topic);
         String action = before.equals(StartPosition.LATEST) ? "purge" : "trim";
+        authorizer.require(Operation.DELETE, Kind.TOPIC, topic, action + " messages");
         return audited(action, Resource.topic(topic), options, () -> purges.trim(topic, partition, before, options))
                 .thenApply(purged -> purged.restrictedTo(group -> authorizer.sees(Kind.GROUP, group)));
     }
 
     /** @param topic empty for all of the group's topics, except those hidden from the caller */
     public CompletableFuture<Purged> group(String group, Optional<String> topic, PurgeOptions options) {
-        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        authorizer.require(Operation.SEEK, Kind.GROUP, group, "purge messages");
         topic.ifPresent(name -> authorizer.requireVisible(Kind.TOPIC, name));
         return audited(
                 "purge",

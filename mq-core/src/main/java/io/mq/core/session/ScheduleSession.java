@@ -40,7 +40,7 @@ public final class ScheduleSession {
     }
 
     public CompletableFuture<Void> cancel(String topic, String scheduleId) {
-        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic, "cancel scheduled messages");
         return broker.publisher().cancel(topic, scheduleId);
     }
 
@@ -51,7 +51,7 @@ public final class ScheduleSession {
      * @param isAll whether the caller has confirmed that a query without criteria is intended
      */
     public CompletableFuture<Cancelled> cancelMatching(ScheduleQuery query, boolean isAll, boolean isDryRun) {
-        authorizer.require(Operation.PUBLISH, Kind.TOPIC, query.topic());
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, query.topic(), "cancel scheduled messages");
         if (query.selectsAll() && !isAll) {
             throw Bounds.invalid("all", "must be true to cancel every scheduled message; otherwise give criteria");
         }

@@ -174,7 +174,9 @@ public abstract class JournalContract {
         breakDurability();
         releaseDurability();
         assertThat(refusal(inDoubt).reason()).isEqualTo(Reason.OUTCOME_UNKNOWN);
-        assertThat(refusal(inDoubt)).hasMessageContaining("may or may not have been committed");
+        assertThat(refusal(inDoubt))
+                .hasMessageContaining("may or may not have been committed")
+                .hasMessageNotContaining("(java.io.IOException");
         assertThat(refusal(waiting).reason()).isEqualTo(Reason.JOURNAL_FAILED);
         assertThat(refusal(submit("later")).reason()).isEqualTo(Reason.JOURNAL_FAILED);
         assertThat(refusal(submit("later"))).hasMessageContaining("until mq is restarted");

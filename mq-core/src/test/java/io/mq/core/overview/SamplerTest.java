@@ -181,7 +181,7 @@ class SamplerTest {
     void stalledAndGrowingGroupsRankAboveAbandonedOnes() {
         setLag("abandoned", 2, 86_400);
         setLag("growing", 5_000, 210);
-        setLag("stalled", 4_000, 90);
+        setLag("stalled", 4, 90);
         step();
         setLag("growing", 10_000, 240);
         Stall stall = new Stall(Stall.Cause.NOT_COMMITTING, "t", 0, 7, "c", 4_000, Instant.EPOCH);
@@ -208,7 +208,7 @@ class SamplerTest {
     void lagIsReportedAfterOneMinute() {
         setLag("a", 5_000, 59);
         setLag("b", 1, 60);
-        assertThat(new Attention(sampleAfter(0)).summary()).isEqualTo("All is well.");
+        assertThat(new Attention(sampleAfter(0)).summary()).isEqualTo("All is well in what you may see.");
         setLag("c", 1_200, 3 * 3600);
 
         Attention attention = new Attention(sampleAfter(0));
@@ -219,5 +219,19 @@ class SamplerTest {
                 .containsExactly(
                         "Group 'c' is 3 hours behind (1,200 messages), and has no active consumers.",
                         "Group 'b' is 1 minute behind (1 message), and has no active consumers.");
+    }
+
+    @Test
+    void everyGroupIsListedBeforeAnyIsRepeated() {
+        setLag("large", 4_000, 600);
+        setLag("small", 2, 600);
+        reports = Map.of(
+                "n2",
+                new NodeReport(
+                        Map.of(), Map.of("large", new NodeReport.Presence(List.of(), List.of("it hangs"), List.of()))));
+
+        assertThat(new Attention(sampleAfter(0)).concerns())
+                .extracting(concern -> concern.subject().group().orElseThrow())
+                .containsExactly("large", "small", "large");
     }
 }

@@ -787,4 +787,12 @@ class SessionsTest {
                     events.stream().skip(Math.max(0, events.size() - eventsMax)).toList());
         }
     }
+
+    @Test
+    void refusalNamesTheRequestAndThePermission() {
+        put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of(), ""));
+
+        assertThatThrownBy(() -> signIn(basic("alice", "secret")).clients().disconnect("1"))
+                .hasMessageStartingWith("'alice' may not close connections, which needs 'alter' on the cluster;");
+    }
 }

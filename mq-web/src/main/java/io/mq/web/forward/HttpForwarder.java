@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -324,14 +325,16 @@ public final class HttpForwarder {
                 || cause instanceof HttpConnectTimeoutException
                 || cause instanceof SSLHandshakeException
                 || SAFE_METHODS.contains(request.method());
+        String why =
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
         return hasChangedNothing
                 ? BrokerException.notLeading(
                         "the leader, node '%s' at %s, cannot be reached from this node, or is no longer the leader; retry here or on another node: %s"
-                                .formatted(leader.nodeId(), leader.http(), cause))
+                                .formatted(leader.nodeId(), leader.http(), why))
                 : BrokerException.of(
                         Reason.OUTCOME_UNKNOWN,
                         "node '%s' at %s did not respond, so the outcome of the request is not known: %s"
-                                .formatted(leader.nodeId(), leader.http(), cause));
+                                .formatted(leader.nodeId(), leader.http(), why));
     }
 
     private void cancelRequestsToFormerLeaders() {

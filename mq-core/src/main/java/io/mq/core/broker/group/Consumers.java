@@ -31,6 +31,7 @@ public final class Consumers {
     private final Subscriptions subscriptions;
     private final GroupLimiter limiter;
     private final GroupRegistry registry;
+    private final StallDetector stalls;
     private final Limits limits;
     private final Supplier<String> nodeId;
 
@@ -46,12 +47,14 @@ public final class Consumers {
             Subscriptions subscriptions,
             GroupLimiter limiter,
             GroupRegistry registry,
+            StallDetector stalls,
             Limits limits,
             Supplier<String> nodeId,
             InstantSource clock) {
         this.shards = shards;
         this.admission = admission;
         this.registry = registry;
+        this.stalls = stalls;
         this.idCounter = new AtomicLong(clock.millis() * 1000);
         this.subscriptions = subscriptions;
         this.limiter = limiter;
@@ -76,6 +79,7 @@ public final class Consumers {
         if (isNew) {
             registry.register(request.group());
         }
+        stalls.joined(request.group(), request.topic());
         return subscription;
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  * work through a backlog one partition at a time, so time does not count while it catches up in another partition.
  */
 final class LogProgress implements StallDetector.Progress {
+    /** One restart is normal, so it takes joins before this many observations to call it a crash loop. */
+    private static final int REJOINS_MIN = 2;
+
     private final Shards shards;
     private final LagScanner scanner;
     private final Duration threshold;
@@ -31,13 +35,18 @@ final class LogProgress implements StallDetector.Progress {
     /** When each member was last seen to have committed. */
     private final Map<String, Moment> lastCommits = new HashMap<>();
 
+    /** The last join of each topic, until it is as old as the threshold. */
+    private final Map<String, Moment> recentJoins = new ConcurrentHashMap<>();
+
     /**
      * A partition at the last observation.
      *
      * @param isBehind whether a message had been waiting since the observation before
      * @param since when the standstill began; null if no message was waiting
+     * @param lastJoin null if no member had joined the topic recently
+     * @param rejoins how many observations of the standstill found a new join, without a long pause between them
      */
-    private record Mark(long committed, long end, boolean isBehind, Moment since) {}
+    private record Mark(long committed, long end, boolean isBehind, Moment since, Moment lastJoin, int rejoins) {}
 
     private record Reading(Topic topic, GroupPartition partition) {
         PartitionId id() {
@@ -63,11 +72,17 @@ final class LogProgress implements StallDetector.Progress {
         this.threshold = threshold;
     }
 
-    /** Returns the partitions of the topics in which the group has members. */
+    @Override
+    public void joined(String topic, Moment now) {
+        recentJoins.put(topic, now);
+    }
+
+    /** Returns the partitions of the topics that have members or were joined recently. */
     private List<Reading> read(GroupDescription group) {
         Set<String> subscribed = group.topicsWithMembers();
         return group.partitions().stream()
-                .filter(partition -> subscribed.contains(partition.topic()))
+                .filter(partition ->
+                        subscribed.contains(partition.topic()) || recentJoins.containsKey(partition.topic()))
                 .flatMap(partition ->
                         shards.state().topic(partition.topic()).map(topic -> new Reading(topic, partition)).stream())
                 .toList();
@@ -75,13 +90,16 @@ final class LogProgress implements StallDetector.Progress {
 
     @Override
     public void observe(GroupDescription group, Moment now) {
+        recentJoins.values().removeIf(join -> now.isAtLeastAfter(threshold, join));
         List<Reading> readings = read(group);
         Set<String> owners = new HashSet<>();
         Set<String> catchingUp = new HashSet<>();
         for (Reading reading : readings) {
             Mark before = marks.get(reading.id());
             owners.add(reading.owner());
-            if (before != null && before.committed != reading.committed()) {
+            if (before != null
+                    && before.committed != reading.committed()
+                    && !reading.owner().isEmpty()) {
                 lastCommits.put(reading.owner(), now);
                 if (before.isBehind || reading.next() < before.end) {
                     catchingUp.add(reading.owner());
@@ -102,13 +120,23 @@ final class LogProgress implements StallDetector.Progress {
                 && (group.settings().filter().isEmpty()
                         || scanner.hasFound(group.group(), reading.id(), reading.next()));
         Moment since = isWaiting ? now : null;
+        Moment lastJoin = recentJoins.get(reading.topic.name());
+        int rejoins = 0;
         if (isWaiting && !isOwnerCatchingUp && standsStill(reading, before)) {
             since = before.since;
+            if (lastJoin != null) {
+                rejoins = before.rejoins + (lastJoin.equals(before.lastJoin) ? 0 : 1);
+            }
             // If the waiting messages have expired, the member has nothing to commit.
             scanner.watch(group.group(), reading.id(), reading.next());
         }
         return new Mark(
-                reading.committed(), reading.partition.end(), before != null && reading.next() < before.end, since);
+                reading.committed(),
+                reading.partition.end(),
+                before != null && reading.next() < before.end,
+                since,
+                lastJoin,
+                rejoins);
     }
 
     private static boolean standsStill(Reading reading, Mark mark) {
@@ -117,7 +145,15 @@ final class LogProgress implements StallDetector.Progress {
 
     @Override
     public Stream<Stall> stalls(GroupDescription group, Moment now) {
-        return read(group).stream().flatMap(reading -> findStall(group.group(), reading, now).stream());
+        Set<String> subscribed = group.topicsWithMembers();
+        return read(group).stream()
+                .filter(reading -> subscribed.contains(reading.topic.name()) || keepsReconnecting(reading))
+                .flatMap(reading -> findStall(group.group(), reading, now).stream());
+    }
+
+    private boolean keepsReconnecting(Reading reading) {
+        Mark mark = marks.get(reading.id());
+        return mark != null && mark.rejoins >= REJOINS_MIN;
     }
 
     private Optional<Stall> findStall(String group, Reading reading, Moment now) {
@@ -143,6 +179,9 @@ final class LogProgress implements StallDetector.Progress {
                 .transactions()
                 .hasPreparedOffset(group, reading.id())) {
             return Cause.PREPARED_TRANSACTION;
+        }
+        if (keepsReconnecting(reading)) {
+            return Cause.RECONNECTING;
         }
         if (reading.owner().isEmpty()) {
             return Cause.UNASSIGNED;

@@ -45,9 +45,12 @@ public final class StallDetector {
         }
     }
 
-    /** The progress of one group over time. Not thread-safe. */
+    /** The progress of one group over time. Only {@link #joined} is thread-safe. */
     interface Progress {
         void observe(GroupDescription group, Moment now);
+
+        /** Records that a member has joined, because it may be gone before the next observation. */
+        default void joined(String topic, Moment now) {}
 
         /** Returns the stalls that the observations show and that have not ended since. */
         Stream<Stall> stalls(GroupDescription group, Moment now);
@@ -82,6 +85,17 @@ public final class StallDetector {
                 .check(group);
     }
 
+    void joined(String group, String topic) {
+        Watched watched = groups.get(group);
+        if (watched != null) {
+            watched.joined(topic);
+        }
+    }
+
+    private Moment now() {
+        return new Moment(nanoClock.getAsLong(), Instant.ofEpochMilli(clock.millis()));
+    }
+
     void forget(String group) {
         groups.remove(group);
     }
@@ -104,8 +118,13 @@ public final class StallDetector {
                     : new LogProgress(shards, scanner, threshold);
         }
 
+        // Takes no lock, so that a join never waits for an observation.
+        void joined(String topic) {
+            progress.joined(topic, now());
+        }
+
         synchronized List<Stall> check(GroupDescription group) {
-            Moment now = new Moment(nanoClock.getAsLong(), Instant.ofEpochMilli(clock.millis()));
+            Moment now = now();
             if (observed == null || now.isAtLeastAfter(threshold.dividedBy(OBSERVATIONS_PER_THRESHOLD), observed)) {
                 progress.observe(group, now);
                 observed = now;

@@ -13,6 +13,7 @@ import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.delivery.Subscription;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.GroupChange;
@@ -297,5 +298,52 @@ class LogGroupHealthTest {
                 .singleElement()
                 .returns(Cause.UNASSIGNED, Stall::cause)
                 .returns("", Stall::consumerId);
+    }
+
+    private void joinAndLeave() {
+        Subscription subscription = fixture.join("g", "c", "t", RecordingSubscriber.unlimited());
+        subscription.cancel();
+        await().until(() -> describe().members().isEmpty());
+    }
+
+    @Test
+    void crashLoopIsAStallUntilTheConsumerStaysAway() {
+        publish(0, 5, WANTED);
+        commit(0, 3);
+
+        assertThat(stallsAfterRounds(round -> {
+                    joinAndLeave();
+                    publish(1, 3, WANTED);
+                    commit(1, round);
+                }))
+                .singleElement()
+                .returns(Cause.RECONNECTING, Stall::cause)
+                .returns(3L, Stall::offset);
+        assertThat(describe().stalls().get(0).advice("g")).contains("restart", "mq group seek g t -p 0 --to 4");
+        assertThat(stallsAfterRounds(round -> {})).isEmpty();
+    }
+
+    @Test
+    void shortLivedConsumersThatCommitAreNoStall() {
+        publish(0, 50, WANTED);
+        commit(0, 0);
+
+        assertThat(stallsAfterRounds(round -> {
+                    joinAndLeave();
+                    commit(0, round);
+                }))
+                .isEmpty();
+    }
+
+    @Test
+    void skippedMessagesDoNotCountAsConsumed() {
+        filter("wanted = 'true'");
+        commit(0, 0);
+        publish(0, 10, OTHER);
+        publish(0, 1, WANTED);
+        awaitLag(1);
+
+        assertThat(sample().groups().get(0).partitions())
+                .allMatch(each -> each.now().consumed() == 0);
     }
 }
