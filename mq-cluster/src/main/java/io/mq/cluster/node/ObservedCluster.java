@@ -193,7 +193,8 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
         List<Replica> replicas = new ArrayList<>();
         for (String peer : shard.replicas()) {
             boolean isLeader = shard.leader().filter(peer::equals).isPresent();
-            OptionalLong lag = lags.containsKey(peer) ? OptionalLong.of(lags.get(peer)) : OptionalLong.empty();
+            boolean isLagKnown = answering.contains(peer) ? lags.containsKey(peer) : shard.hasHeardFrom(peer);
+            OptionalLong lag = isLagKnown ? OptionalLong.of(lags.get(peer)) : OptionalLong.empty();
             Role role = answering.contains(peer) ? shard.roleOf(peer) : Role.ABSENT;
             replicas.add(new Replica(ClusterIdentity.nodeOf(peer), role, isLeader ? OptionalLong.of(0) : lag));
         }

@@ -243,9 +243,7 @@ final class ReplicaMaintenance {
         if (whyUnfit.isPresent()) {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
-            problem =
-                    "this node knows of no leader: fewer than a majority of %s are reachable, or an election is in progress. Start the missing nodes; only if their data is lost for good, stop this node and run 'mq recover --data-dir DIR'"
-                            .formatted(nodes(status));
+            problem = whyNoLeader(status, members.stream().map(NodeInfo::peerId).toList());
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node is fetching the cluster's data before it becomes a member";
         } else {
@@ -291,6 +289,17 @@ final class ReplicaMaintenance {
             }
         }
         return Optional.ofNullable(knownAddresses.get(leader));
+    }
+
+    /** Mentions recovery only without a majority, because it can lose data. */
+    static String whyNoLeader(ShardStatus status, List<String> reachablePeers) {
+        long reachable =
+                status.voters().stream().filter(reachablePeers::contains).count();
+        return reachable > status.voters().size() / 2
+                ? "this node knows of no leader: an election is in progress. If it does not end, check that a majority of %s can reach each other"
+                        .formatted(nodes(status))
+                : "this node knows of no leader: fewer than a majority of %s are reachable. Start the missing nodes; only if their data is lost for good, stop this node and run 'mq recover --data-dir DIR'"
+                        .formatted(nodes(status));
     }
 
     private static String nodes(ShardStatus status) {

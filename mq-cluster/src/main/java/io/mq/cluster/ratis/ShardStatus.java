@@ -56,6 +56,11 @@ public record ShardStatus(
         return lags;
     }
 
+    /** Returns whether a follower has confirmed an entry to this leader. Until then, its lag is the whole log. */
+    public boolean hasHeardFrom(String peerId) {
+        return matchIndexes.getOrDefault(peerId, 0L) > 0;
+    }
+
     /** Returns the voter among {@code peers} with the highest match index. Empty unless this replica is the leader. */
     public Optional<String> mostUpToDateVoter(Collection<String> peers) {
         return matchIndexes.entrySet().stream()

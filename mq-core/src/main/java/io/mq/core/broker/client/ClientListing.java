@@ -53,7 +53,7 @@ public record ClientListing(List<ClientDescription> clients, List<String> silent
                 silentNodes.isEmpty()
                         ? "connection '%s' is not open; list the connections, because a client gets a new id when it reconnects"
                                 .formatted(id)
-                        : "connection '%s' is closed, or on a node that did not answer (%s); list the connections again"
+                        : "connection '%s' was not found, but may still be open on a node that did not answer (%s); retry, or ask that node"
                                 .formatted(id, String.join(", ", silentNodes)));
     }
 }
