@@ -191,8 +191,7 @@ class GroupSharingTest {
         await().untilAsserted(() -> assertThat(owners("g")).hasSize(2));
         assertThat(owners("g").keySet())
                 .doesNotContain("")
-                .allSatisfy(
-                        id -> assertThat(id).startsWith(server.broker().status().nodeId()));
+                .allSatisfy(id -> assertThat(id).startsWith("grpc-java-netty-127.0.0.1-"));
     }
 
     @Test
