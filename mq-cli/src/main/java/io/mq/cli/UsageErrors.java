@@ -94,7 +94,6 @@ final class UsageErrors {
             Map.entry(
                     "request",
                     "request-reply is not built in; publish to one topic, and consume the reply from another"),
-            Map.entry("connections", "'mq group describe GROUP' shows the connected consumers"),
             Map.entry("nodes", "'mq cluster describe' shows the nodes"),
             Map.entry("next", "'mq consume TOPIC --group GROUP --count 1' consumes the next message"),
             Map.entry(

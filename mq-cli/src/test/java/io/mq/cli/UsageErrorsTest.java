@@ -40,7 +40,7 @@ class UsageErrorsTest extends WithRecordingNode {
             topic create name=jobs           | use 'jobs' instead of 'name=jobs'
             publish routing_key=t payload=x  | use 't' instead of
             list consumers                   | 'mq group list'
-            list connections                 | 'mq group describe GROUP'
+            list connections                 | 'mq connection list'
             list exchanges                   | messages go to topics
             list nodes                       | 'mq cluster describe'
             export definitions.json          | mq backup save
