@@ -56,7 +56,8 @@ import java.util.stream.Collectors;
  * server's release timeout expires.
  *
  * <p><b>Failure.</b> The consumer reconnects indefinitely. After a fatal error, for example when another consumer takes
- * over its id, the consumer stops, and polls, commits and seeks throw an {@link MqException} with the cause.
+ * over its id, the consumer stops, and polls, commits and seeks throw an {@link MqException} with the cause. An
+ * application with a listener learns of the error from {@link #ended}.
  */
 public final class Consumer implements AutoCloseable {
 
@@ -382,6 +383,14 @@ public final class Consumer implements AutoCloseable {
     }
 
     // ---- shutdown
+
+    /**
+     * Returns a future that completes when the consumer has been closed, or fails with an {@link MqException} after a
+     * fatal error.
+     */
+    public CompletableFuture<Void> ended() {
+        return connection.callbacks().expose(session.end());
+    }
 
     /**
      * Stops delivery and leaves the group, so that other members can take over the partitions immediately. If automatic

@@ -99,6 +99,12 @@ public final class RealBroker {
         start();
     }
 
+    /** Closes every client connection, as an operator would. */
+    public void disconnectClients() {
+        var registry = broker.clients().local();
+        registry.report().forEach(client -> registry.disconnect(client.info().id()));
+    }
+
     Broker core() {
         return broker;
     }

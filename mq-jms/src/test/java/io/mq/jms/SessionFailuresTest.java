@@ -57,6 +57,44 @@ class SessionFailuresTest {
     }
 
     @Test
+    void disconnectFailsAReceiveAndIsReported() throws Exception {
+        CompletableFuture<JMSException> reported = new CompletableFuture<>();
+        plain.setExceptionListener(reported::complete);
+        JMSConsumer consumer = plain.createConsumer(ORDERS);
+        FutureTask<Message> receive = new FutureTask<>(consumer::receive);
+        new Thread(receive).start();
+
+        broker.disconnectClients();
+
+        assertThat(reported.get().getErrorCode()).isEqualTo("CLIENT_DISCONNECTED");
+        assertThatThrownBy(receive::get).cause().hasFieldOrPropertyWithValue("errorCode", "CLIENT_DISCONNECTED");
+        assertThatThrownBy(consumer::receiveNoWait).hasFieldOrPropertyWithValue("errorCode", "CLIENT_DISCONNECTED");
+        plain.createProducer().send(ORDERS, "a");
+        assertThat(plain.createConsumer(ORDERS).receiveBody(String.class)).isEqualTo("a");
+    }
+
+    @Test
+    void disconnectOfAStuckListenerIsReportedAndFreesItsMessage() throws Exception {
+        CompletableFuture<JMSException> reported = new CompletableFuture<>();
+        CompletableFuture<Void> redelivered = new CompletableFuture<>();
+        plain.createProducer().send(ORDERS, "a");
+        try (JMSContext stuck = factory.createContext()) {
+            stuck.setExceptionListener(reported::complete);
+            stuck.createConsumer(ORDERS).setMessageListener(message -> {
+                broker.disconnectClients();
+                redelivered.join();
+            });
+            try {
+                assertThat(reported.get().getErrorCode()).isEqualTo("CLIENT_DISCONNECTED");
+                assertThat(plain.createConsumer(ORDERS).receive().getJMSRedelivered())
+                        .isTrue();
+            } finally {
+                redelivered.complete(null);
+            }
+        }
+    }
+
+    @Test
     void listenersExceptionIsTheDeadLettersReason() throws Exception {
         plain.createProducer().send(ORDERS, "a");
         try (JMSContext failing = factory.createContext()) {

@@ -50,6 +50,19 @@ class InboundTest extends WithAdapter {
 
     @ParameterizedTest
     @EnumSource(names = {"TRANSACTED", "BEAN_MANAGED"})
+    void disconnectedBeanResumes(Mode mode) throws Exception {
+        spec.setMaxSession(1);
+        FakeContainer container = deploy(mode, delivery -> {});
+
+        broker.disconnectClients();
+
+        container.releasedEndpoints.acquire();
+        send(ORDERS, "a");
+        assertThat(container.deliveries.take()).isEqualTo("a#1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRANSACTED", "BEAN_MANAGED"})
     void failedMessageIsRedeliveredAndThenAcknowledged(Mode mode) throws Exception {
         FakeContainer container = deploy(mode, delivery -> {
             if (delivery.endsWith("#1")) {

@@ -55,6 +55,7 @@ public final class ConsumeSession
     private final ReconnectingStream<ConsumeCall> stream;
     private final HeartbeatMonitor heartbeatMonitor;
     private final ShardStreams shardStreams;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** The partitions whose progress has not been reported to the group coordinator yet. */
     private final Set<TopicPartition> unreportedPartitions = new HashSet<>();
@@ -410,17 +411,28 @@ public final class ConsumeSession
         }
         heartbeatMonitor.stop();
         shardStreams.closeAll();
-        if (commitsDrained == null
+        boolean isClosing = commitsDrained != null;
+        if (!isClosing
                 && stream.firstOutcome().isDone()
                 && !stream.firstOutcome().isCompletedExceptionally()) {
             // Log the failure, because a consumer with a listener has no poll() that would throw it.
             LOG.log(Level.WARNING, "A consumer of {0} has stopped: {1}", config.topics(), why.getMessage());
         }
         committer.close(why);
-        if (commitsDrained != null) {
+        if (isClosing) {
             commitsDrained.complete(null);
         }
         assignments.close(why);
         stream.close(why, true);
+        if (isClosing) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(why);
+        }
+    }
+
+    /** Returns a future that completes when the consumer has stopped. Thread-safe. */
+    public CompletableFuture<Void> end() {
+        return ended;
     }
 }
