@@ -403,6 +403,11 @@ public final class Consumer implements AutoCloseable {
             dispatcher.stop();
             awaitListeners();
         }
+        if (session.end().isDone()) {
+            // Nothing can be committed, and the event loop may have stopped.
+            onClose.run();
+            return;
+        }
         CompletableFuture<Void> settled = new CompletableFuture<>();
         connection.loop().execute(() -> {
             if (config.autoCommit().isPresent()) {
