@@ -142,6 +142,8 @@ class OpenApiIT {
         call(200, "GET", q + "/redrive");
         call(200, "GET", group);
         String scheduled = call(201, "POST", topic + "/messages?delay=1h&ttl=1h", TEXT, "Hi");
+        call(200, "GET", topic + "/scheduled?text=hi");
+        call(200, "POST", topic + "/scheduled/cancel?all=true&dryRun=true");
         call(204, "DELETE", topic + "/scheduled/" + member("scheduleId", scheduled));
     }
 
