@@ -250,6 +250,9 @@ class OpenApiIT {
         call(409, "POST", "/api/v1/snapshots/verify");
         call(409, "POST", "/api/v1/snapshots/prune");
         call(404, "GET", "/api/v1/snapshots/jobs/none");
+        call(200, "GET", "/api/v1/client-connections?sort=since");
+        call(404, "GET", "/api/v1/client-connections/none");
+        call(404, "DELETE", "/api/v1/client-connections/none");
         call(200, "GET", "/api/v1/transactions");
         call(404, "POST", "/api/v1/transactions/1:aa:01/commit");
         call(404, "POST", "/api/v1/transactions/1:aa:01/rollback");
