@@ -259,6 +259,9 @@ class OpenApiIT {
         call(404, "DELETE", "/api/v1/transactions/1:aa:01");
         call(200, "GET", "/metrics");
         call(200, "GET", "/metrics/topic/t");
+        call(200, "POST", "/api/v1/groups/q/purge", JSON, "{\"dryRun\":true}");
+        call(200, "POST", t + "/trim", JSON, "{\"partition\":0,\"beforeOffset\":1}");
+        call(200, "POST", t + "/purge", JSON, "{}");
         call(409, "POST", t + "/shred");
         call(204, "DELETE", t);
 
