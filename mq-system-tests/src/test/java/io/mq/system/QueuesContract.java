@@ -324,7 +324,12 @@ abstract class QueuesContract extends TransactionsContract {
         wide.clients().get().createTopic(wide.topic(), 6);
         for (int partition = 0; partition < 6; partition++) {
             for (String key : List.of("keep", "drop")) {
-                wide.publish(keyed(key).setPartition(partition).setDelay(millis((6L - partition) * HOUR_MILLIS)));
+                wide.calls()
+                        .publish(keyed(key)
+                                .setTopic(wide.topic())
+                                .setPartition(partition)
+                                .setDelay(millis((6L - partition) * HOUR_MILLIS))
+                                .build());
             }
         }
         var cancel = CancelMatchingScheduledRequest.newBuilder().setTopic(wide.topic());
