@@ -1,5 +1,6 @@
 package io.mq.cluster;
 
+import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,7 +45,7 @@ public final class LoopbackPorts {
         IOException taken = null;
         for (int first = FROM; first < TO; first += RANGE) {
             try {
-                return listen(first);
+                return new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
             } catch (IOException e) {
                 taken = e;
             }
@@ -53,14 +54,11 @@ public final class LoopbackPorts {
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket socket = listen(port)) {
-            return socket.isBound();
+        try {
+            new HostAndPort("127.0.0.1", port).requireFree();
+            return true;
         } catch (IOException e) {
             return false;
         }
-    }
-
-    private static ServerSocket listen(int port) throws IOException {
-        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }

@@ -3,7 +3,7 @@ package io.mq.core.config;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -40,7 +40,10 @@ public final class SocketAddresses {
          * @throws IOException if the address cannot be bound
          */
         public void requireFree() throws IOException {
-            try (ServerSocket socket = new ServerSocket()) {
+            // Bind without listening. A child process that another thread starts inherits the socket for a moment, and
+            // a
+            // listening socket would keep the port in use until then.
+            try (Socket socket = new Socket()) {
                 socket.setReuseAddress(true);
                 socket.bind(toSocketAddress());
             }

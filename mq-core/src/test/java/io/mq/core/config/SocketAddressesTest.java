@@ -1,14 +1,26 @@
 package io.mq.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SocketAddressesTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", ""})
+    void portWithListenerIsNotFree(String host) throws IOException {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThatIOException().isThrownBy(new HostAndPort(host, listener.getLocalPort())::requireFree);
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({

@@ -3,7 +3,8 @@ package io.mq.testkit.process;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
@@ -52,8 +53,10 @@ public final class Ports {
     }
 
     private static boolean tryReserve(int port) {
-        try {
-            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        // The probe does not listen, so a child process that inherits it for a moment does not block the port.
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
         } catch (IOException e) {
             return false;
