@@ -67,7 +67,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The version of the Kafka broker and client that the benchmarks compare mq with. -->
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.13.4</junit.version>
