@@ -315,6 +315,53 @@ paths:
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         '507': { $ref: '#/components/responses/DiskFull' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/messages/batch:
+    post:
+      operationId: publishBatch
+      tags: [messages]
+      summary: Publish up to 100,000 messages, given as JSON Lines
+      description: |
+        Each line is an object with `payload`, `key`, `headers`, `encoding`, `partition` and `ttl` as in PublishMessage, or a line
+        of an export. If a line is invalid, nothing is stored. Each partition stores all of its messages or none. If only some
+        partitions succeed, the status is 504, and `metadata.refused` and `metadata.unknown` list the other messages.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - name: encoding
+          in: query
+          description: For the lines that state no encoding; by default base64
+          schema: { type: string, enum: [base64, utf8] }
+        - name: durability
+          in: query
+          description: The minimum durability that the response must confirm
+          schema: { $ref: '#/components/schemas/Durability' }
+        - name: delay
+          in: query
+          description: Append the messages to the topic after this duration
+          schema: { type: string }
+        - name: deliverAt
+          in: query
+          description: Append the messages to the topic at this time
+          schema: { type: string, format: date-time }
+      requestBody:
+        required: true
+        content:
+          application/x-ndjson:
+            schema: { type: string }
+      responses:
+        '201':
+          description: All messages are stored
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/BatchAcknowledged' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '413': { $ref: '#/components/responses/TooLarge' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        '507': { $ref: '#/components/responses/DiskFull' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/partitions/{partition}/messages:
     get:
       operationId: fetch

@@ -18,14 +18,20 @@ public final class BatchBuilder {
     private final Compression compression;
 
     /** Space for the batch header, followed by the encoded records. The buffer's limit is always its capacity. */
-    private ByteBuffer buffer = allocate(INITIAL_BYTES);
+    private ByteBuffer buffer;
 
     private int count;
     private boolean hasTtl;
 
     /** Creates an empty builder whose batches are compressed with this codec. */
     public BatchBuilder(Compression compression) {
+        this(compression, INITIAL_BYTES - RecordBatch.HEADER_BYTES);
+    }
+
+    /** Creates an empty builder that initially has room for this many bytes of records. */
+    public BatchBuilder(Compression compression, int recordBytes) {
         this.compression = compression;
+        this.buffer = allocate(RecordBatch.HEADER_BYTES + recordBytes);
         clear();
     }
 

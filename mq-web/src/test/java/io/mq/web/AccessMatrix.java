@@ -45,6 +45,7 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/topics", "{'name': 'orders'}"),
             Map.entry("PATCH /api/v1/topics/{topic}", "{}"),
             Map.entry("POST /api/v1/topics/{topic}/messages", "{'payload': ''}"),
+            Map.entry("POST /api/v1/topics/{topic}/messages/batch", "{'payload': ''}"),
             Map.entry("PUT /api/v1/groups/{group}/offsets", "{'topic': 'orders', 'offset': 0}"),
             Map.entry("POST /api/v1/groups/{group}/seek", "{'topic': 'orders', 'offset': 0}"),
             Map.entry("POST /api/v1/groups/{group}/purge", "{'dryRun': true}"),

@@ -17,6 +17,7 @@ import io.mq.core.broker.group.StuckReaders;
 import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.broker.publish.BatchPublisher.Start;
+import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -359,6 +361,17 @@ public final class Session {
                 1,
                 request.record().sizeInBytes());
         return broker.publisher().publish(request);
+    }
+
+    /** Publishes the messages that {@code source} adds, unless it throws. It runs on the executor, possibly twice. */
+    public CompletableFuture<List<BulkPublish.Stored>> publishAll(
+            String topic, Consumer<BulkPublish> source, Optional<Durability> durability, Due due, Executor executor) {
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
+        requirePublishQuota();
+        return broker.publisher().collect(topic, source, executor).thenCompose(messages -> {
+            published(topic, messages.count(), messages.sizeInBytes());
+            return messages.submit(durability, due, executor);
+        });
     }
 
     /**

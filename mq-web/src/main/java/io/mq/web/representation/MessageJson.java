@@ -71,16 +71,21 @@ public final class MessageJson {
             Duration ttl) {
 
         public PublishRequest toRequest(String topic) {
-            if (payload == null && key == null && (headers == null || headers.isEmpty())) {
-                throw Field.invalid("payload", "is missing; \"payload\": \"\" makes an empty message");
-            }
-            Encoding as = encoding == null ? Encoding.BASE64 : encoding;
-            Record message = new Record(
-                    Optional.ofNullable(key).map(text -> as.decode("key", text)),
-                    as.decode("payload", payload == null ? "" : payload),
-                    headers == null ? List.of() : headersOf(headers));
+            Record message = recordOf(encoding, key, payload, headers);
             return request(topic, message, partition, durability, deadLetter, due(delay, deliverAt), ttl);
         }
+    }
+
+    /** Decodes a message from its JSON members, each of which is null if the client omitted it. */
+    static Record recordOf(Encoding encoding, String key, String payload, Map<String, String> headers) {
+        if (payload == null && key == null && (headers == null || headers.isEmpty())) {
+            throw Field.invalid("payload", "is missing; \"payload\": \"\" makes an empty message");
+        }
+        Encoding as = encoding == null ? Encoding.BASE64 : encoding;
+        return new Record(
+                Optional.ofNullable(key).map(text -> as.decode("key", text)),
+                as.decode("payload", payload == null ? "" : payload),
+                headers == null ? List.of() : headersOf(headers));
     }
 
     /** Estimates the memory of a decoded message and its JSON, excluding the encoded key and payload. */

@@ -27,10 +27,15 @@ final class BodyText {
                     .toString();
             return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
+            long line = new String(body, 0, bytes.position(), charset)
+                            .chars()
+                            .filter(c -> c == '\n')
+                            .count()
+                    + 1;
             throw Field.invalid(
                     "body",
-                    "is not valid %s at byte %d; send UTF-8, or name its charset in Content-Type"
-                            .formatted(charset, bytes.position()));
+                    "is not valid %s at byte %d, in line %d; send UTF-8, or name its charset in Content-Type"
+                            .formatted(charset, bytes.position(), line));
         }
     }
 

@@ -38,6 +38,9 @@ public class JsonBody implements MessageBodyReader<Record> {
      */
     private static final int ENTRIES_MAX = 10_000;
 
+    /** Limits the nesting of a skipped value, because the parser keeps an object for each level. */
+    private static final int DEPTH_MAX = 255;
+
     private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
 
     @Override
@@ -61,18 +64,8 @@ public class JsonBody implements MessageBodyReader<Record> {
         if (text.isBlank()) {
             throw Field.invalid("body", "is empty, a JSON object is expected");
         }
-        try (JsonParser parser = PARSERS.createParser(new StringReader(text))) {
-            Event first = parser.next();
-            if (first != Event.START_OBJECT) {
-                throw Field.invalid(
-                        "body",
-                        "must be a JSON object, found " + describe(first)
-                                + Members.of(type).advice());
-            }
-            T record = object(parser, Members.of(type), "");
-            // This throws if anything but white space follows the object.
-            parser.hasNext();
-            return record;
+        try {
+            return parse(type, text);
         } catch (JsonParsingException e) {
             throw Field.invalid(
                     "body",
@@ -85,11 +78,33 @@ public class JsonBody implements MessageBodyReader<Record> {
         }
     }
 
+    /** @throws JsonException if the text is not valid JSON */
+    static <T extends Record> T parse(Class<T> type, String text) {
+        try (JsonParser parser = PARSERS.createParser(new StringReader(text))) {
+            Event first = parser.next();
+            if (first != Event.START_OBJECT) {
+                throw Field.invalid(
+                        "body",
+                        "must be a JSON object, found " + describe(first)
+                                + Members.of(type).advice());
+            }
+            T record = object(parser, Members.of(type), "");
+            // This throws if anything but white space follows the object.
+            parser.hasNext();
+            return record;
+        }
+    }
+
     private static <T extends Record> T object(JsonParser parser, Members<T> members, String path) {
         Object[] values = new Object[members.count()];
         boolean[] isGiven = new boolean[members.count()];
         while (parser.next() == Event.KEY_NAME) {
-            int member = members.find(path, parser.getString());
+            String name = parser.getString();
+            if (members.ignores(name)) {
+                skipValue(parser, path + name);
+                continue;
+            }
+            int member = members.find(path, name);
             Field field = members.field(member, path);
             if (isGiven[member]) {
                 throw Field.invalid(field.name(), "is specified more than once");
@@ -106,6 +121,20 @@ public class JsonBody implements MessageBodyReader<Record> {
             }
         }
         return members.create(values);
+    }
+
+    private static void skipValue(JsonParser parser, String name) {
+        int depth = 0;
+        do {
+            depth += switch (parser.next()) {
+                case START_OBJECT, START_ARRAY -> 1;
+                case END_OBJECT, END_ARRAY -> -1;
+                default -> 0;
+            };
+            if (depth > DEPTH_MAX) {
+                throw Field.invalid(name, "has more than %d levels; leave it out".formatted(DEPTH_MAX));
+            }
+        } while (depth > 0);
     }
 
     /** Parses one value. Returns null for a JSON null, which counts as omitted, as in protobuf's JSON mapping. */

@@ -1,13 +1,18 @@
 package io.mq.web.resource;
 
 import io.mq.batch.Record;
+import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.session.Session;
+import io.mq.web.representation.BulkJson.BatchAcknowledged;
+import io.mq.web.representation.BulkJson.MessageLine;
+import io.mq.web.representation.Encoding;
 import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.MessageJson.Acknowledged;
 import io.mq.web.representation.MessageJson.PublishMessage;
 import io.mq.web.request.ExtraParameters;
+import io.mq.web.request.JsonLines;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -17,6 +22,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
@@ -28,8 +34,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
-/** Publishes one message per request. */
+/** Publishes messages. */
 @Path("topics/{topic}/messages")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)
@@ -70,6 +77,33 @@ public class PublishResource {
                 MessageJson.headersOf(headerParameters(uri)));
         return publish(MessageJson.request(
                 topic, message, partition, durability, deadLetter, MessageJson.due(delay, deliverAt), ttl));
+    }
+
+    /** Has its own path, because {@link #publishRaw} stores a JSON Lines body as one message. */
+    @POST
+    @Path("batch")
+    @Consumes(MediaType.WILDCARD)
+    public CompletionStage<Response> publishBatch(
+            @PathParam("topic") String topic,
+            @QueryParam("encoding") Encoding encoding,
+            @QueryParam("durability") Durability durability,
+            @QueryParam("delay") Duration delay,
+            @QueryParam("deliverAt") Instant deliverAt,
+            @Context HttpHeaders headers,
+            byte[] body) {
+        MediaType type = headers.getMediaType();
+        Consumer<BulkPublish> source = messages ->
+                JsonLines.forEach(body, type, MessageLine.class, line -> line.addTo(messages, topic, encoding));
+        return responder.of(
+                session.publishAll(
+                        topic,
+                        source,
+                        Optional.ofNullable(durability),
+                        MessageJson.due(delay, deliverAt),
+                        responder.exchange().executor()),
+                stored -> Response.status(Response.Status.CREATED)
+                        .entity(BatchAcknowledged.of(stored))
+                        .build());
     }
 
     static Map<String, String> headerParameters(UriInfo uri) {

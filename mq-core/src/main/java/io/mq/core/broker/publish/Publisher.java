@@ -8,6 +8,7 @@ import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
@@ -20,9 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Publishes single messages: validates each one, chooses its partition and submits it to the journal.
+ * Publishes unbatched messages: validates each one, chooses its partition and submits it to the journal.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -59,6 +63,25 @@ public final class Publisher {
                     .thenCompose(dlq -> append(dlq, OptionalInt.of(0), request.record(), request.due()));
         }
         return append(topic, request.partition(), request.record(), request.due());
+    }
+
+    /**
+     * Collects and validates many messages on the executor, without storing them.
+     *
+     * @param source adds the messages. It runs again if it names a partition that this node may not know yet.
+     */
+    public CompletableFuture<BulkPublish> collect(String topicName, Consumer<BulkPublish> source, Executor executor) {
+        Function<Topic, CompletableFuture<BulkPublish>> attempt = topic -> CompletableFuture.supplyAsync(
+                () -> {
+                    BulkPublish messages = new BulkPublish(this, appender, partitioner, topic, limits.batchBytesMax());
+                    source.accept(messages);
+                    return messages;
+                },
+                executor);
+        return shards.withTopic(topicName, attempt)
+                .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.PARTITION_NOT_FOUND)
+                        ? shards.withPartition(topicName, Integer.MAX_VALUE, attempt)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /**

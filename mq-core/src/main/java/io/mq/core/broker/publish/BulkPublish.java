@@ -1,0 +1,135 @@
+package io.mq.core.broker.publish;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.Partitioner;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Due;
+import io.mq.core.message.Topic;
+import io.mq.core.state.Catalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/**
+ * Many messages for one topic, collected into one batch per partition. Nothing is stored before {@link #submit}, and
+ * then each partition stores all of its messages or none.
+ *
+ * <p>Used once, by one thread at a time.
+ */
+public final class BulkPublish {
+
+    /** Limits how long one request occupies a thread, and the size of the error after a partial failure. */
+    public static final int MESSAGES_MAX = 100_000;
+
+    /** The messages that one partition has stored. */
+    public record Stored(Published first, int count) {}
+
+    private final Publisher publisher;
+    private final Appender appender;
+    private final Partitioner partitioner;
+    private final Topic topic;
+    private final int batchBytesMax;
+
+    /** The messages without a key share a partition, so that they stay in order and are stored atomically. */
+    private final int keylessPartition;
+
+    private final Map<Integer, BatchBuilder> batches = new TreeMap<>();
+    private final IntStream.Builder partitionOfEach = IntStream.builder();
+    private int count;
+
+    BulkPublish(Publisher publisher, Appender appender, Partitioner partitioner, Topic topic, int batchBytesMax) {
+        this.publisher = publisher;
+        this.appender = appender;
+        this.partitioner = partitioner;
+        this.topic = topic;
+        this.batchBytesMax = batchBytesMax;
+        this.keylessPartition = partitioner.choose(Optional.empty(), topic.partitions());
+    }
+
+    /** @throws BrokerException if the partition does not exist, or the message exceeds a limit */
+    public void add(OptionalInt wanted, Record record) {
+        if (count == MESSAGES_MAX) {
+            throw tooLarge("a request may have at most %d messages".formatted(MESSAGES_MAX), MESSAGES_MAX);
+        }
+        publisher.requireWithinLimits(topic, record);
+        int partition = partition(wanted, record);
+        // Start small, because each of thousands of partitions may get one tiny message.
+        BatchBuilder batch = batches.computeIfAbsent(partition, absent -> new BatchBuilder(Compression.NONE, 0));
+        batch.add(record);
+        if (batch.count() > 1 && batch.sizeInBytes() > batchBytesMax) {
+            throw tooLarge(
+                    "a request may have at most %d bytes for one partition".formatted(batchBytesMax), batchBytesMax);
+        }
+        partitionOfEach.add(partition);
+        count++;
+    }
+
+    private int partition(OptionalInt wanted, Record record) {
+        if (wanted.isPresent()) {
+            return Catalog.require(topic, wanted.getAsInt()).partition();
+        }
+        return record.key().isEmpty() ? keylessPartition : partitioner.choose(record.key(), topic.partitions());
+    }
+
+    private static BrokerException tooLarge(String limit, int max) {
+        return BrokerException.of(
+                Reason.MESSAGE_TOO_LARGE,
+                limit + "; split the messages into several requests",
+                Map.of("max", Integer.toString(max)));
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public long sizeInBytes() {
+        return batches.values().stream().mapToLong(BatchBuilder::sizeInBytes).sum();
+    }
+
+    /**
+     * Submits the batches. The future completes on the executor once every partition has an outcome, and fails as
+     * {@link BulkFailure} describes if any of them has failed.
+     */
+    public CompletableFuture<List<Stored>> submit(Optional<Durability> durability, Due due, Executor executor) {
+        appender.requireAvailable(durability);
+        Map<Integer, BrokerException> failures = new ConcurrentHashMap<>();
+        List<CompletableFuture<Stored>> appends = new ArrayList<>();
+        batches.forEach((partition, batch) ->
+                appends.add(append(partition, batch.build(), due).exceptionally(failure -> {
+                    failures.put(partition, Failures.toBrokerException(failure, "the messages cannot be stored"));
+                    return null;
+                })));
+        batches.clear();
+        return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
+                .thenApplyAsync(
+                        done -> {
+                            if (!failures.isEmpty()) {
+                                throw BulkFailure.of(partitionOfEach.build().toArray(), failures);
+                            }
+                            return appends.stream().map(CompletableFuture::join).toList();
+                        },
+                        executor);
+    }
+
+    private CompletableFuture<Stored> append(int partition, RecordBatch batch, Due due) {
+        int messages = batch.count();
+        try {
+            return appender.append(topic, topic.partition(partition), batch, due)
+                    .thenApply(first -> new Stored(first, messages));
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

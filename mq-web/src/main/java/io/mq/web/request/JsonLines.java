@@ -1,0 +1,116 @@
+package io.mq.web.request;
+
+import io.mq.core.error.BrokerException;
+import jakarta.json.JsonException;
+import jakarta.ws.rs.core.MediaType;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Splits a body into JSON objects. It relies on braces instead of line ends, because {@code jq} indents its output and
+ * {@code curl -d} removes line ends. The objects may also be in arrays.
+ */
+public final class JsonLines {
+
+    private final String text;
+    private int position;
+    private int line = 1;
+
+    private JsonLines(String text) {
+        this.text = text;
+    }
+
+    /**
+     * Parses one object at a time, and passes it to the action.
+     *
+     * @throws BrokerException if an object is invalid or the action rejects it; the error names the line where it starts
+     */
+    public static <T extends Record> void forEach(byte[] body, MediaType mediaType, Class<T> type, Consumer<T> action) {
+        new JsonLines(BodyText.decode(body, mediaType)).split(object -> action.accept(JsonBody.parse(type, object)));
+    }
+
+    private void split(Consumer<String> action) {
+        boolean isInArray = false;
+        int count = 0;
+        while (position < text.length()) {
+            char c = next();
+            if (c == '{') {
+                read(++count, action);
+            } else if (c == (isInArray ? ']' : '[')) {
+                isInArray = !isInArray;
+            } else if (!isSeparator(c)) {
+                String found = text.substring(position - 1).lines().findFirst().orElseThrow();
+                throw at(
+                        line,
+                        count + 1,
+                        Field.invalid("body", "must have one JSON object per line, found " + Field.quoted(found)));
+            }
+        }
+        if (isInArray) {
+            throw at(
+                    line, count + 1, Field.invalid("body", "ends inside a JSON list; check that the file is complete"));
+        }
+        if (count == 0) {
+            throw Field.invalid("body", "has no messages; send one JSON object per line");
+        }
+    }
+
+    /** Files that were concatenated may each start with a byte order mark. */
+    private static boolean isSeparator(char c) {
+        return Character.isWhitespace(c) || c == ',' || c == '\uFEFF';
+    }
+
+    private void read(int number, Consumer<String> action) {
+        int firstLine = line;
+        try {
+            action.accept(restOfObject());
+        } catch (JsonException e) {
+            throw at(
+                    firstLine,
+                    number,
+                    Field.invalid("body", "is not valid JSON; check the quotes, commas and braces of this object"));
+        } catch (BrokerException e) {
+            throw at(firstLine, number, e);
+        }
+    }
+
+    /** Returns the object whose opening brace was just read, or the rest of the text if it is never closed. */
+    private String restOfObject() {
+        int start = position - 1;
+        int depth = 1;
+        while (depth > 0 && position < text.length()) {
+            switch (next()) {
+                case '"' -> skipString();
+                case '{' -> depth++;
+                case '}' -> depth--;
+                default -> {}
+            }
+        }
+        return text.substring(start, position);
+    }
+
+    private void skipString() {
+        int end = position;
+        while (end < text.length() && text.charAt(end) != '"') {
+            end += text.charAt(end) == '\\' ? 2 : 1;
+        }
+        position = Math.min(end + 1, text.length());
+    }
+
+    private char next() {
+        char c = text.charAt(position++);
+        if (c == '\n' || (c == '\r' && !text.startsWith("\n", position))) {
+            line++;
+        }
+        return c;
+    }
+
+    private static BrokerException at(int line, int number, BrokerException e) {
+        Map<String, String> metadata = new HashMap<>(e.metadata());
+        metadata.put("line", Integer.toString(line));
+        metadata.put("message", Integer.toString(number));
+        String place = line == number ? "line " + line : "line %d (message %d)".formatted(line, number);
+        return BrokerException.of(e.reason(), place + ": " + e.getMessage(), metadata);
+    }
+}

@@ -1,0 +1,143 @@
+package io.mq.web.resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.web.RawHttp;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BatchRequestsTest extends RequestsThroughFollower {
+
+    private String batch(int status, String query, String lines) {
+        return call(status, "POST " + topic + "/messages/batch" + query, lines);
+    }
+
+    private String fetch(int partition) {
+        return get(topic + "/partitions/" + partition + "/messages?encoding=utf8&max=100");
+    }
+
+    @Test
+    void messagesWithoutKeysStayTogetherAndInOrder() {
+        call(200, "PATCH " + topic, "{'partitions': 3}");
+
+        String stored = batch(201, "", "{'payload': 'YQ=='}\n{'payload': 'b', 'encoding': 'utf8', 'ttl': '1h'}\n");
+
+        assertThat(all("count", stored)).containsExactly("2", "2");
+        assertThat(all("firstOffset", stored)).containsExactly("0");
+        String fetched = fetch(Integer.parseInt(all("partition", stored).get(0)));
+        assertThat(all("payload", fetched)).containsExactly("a", "b");
+        assertThat(all("mq.ttl", fetched)).containsExactly("3600000");
+    }
+
+    @Test
+    void keysChooseTheSamePartitionsAsInSinglePublishes() {
+        call(200, "PATCH " + topic, "{'partitions': 7}");
+        for (int key = 0; key < 5; key++) {
+            String message = "{'key': 'k%d', 'encoding': 'utf8'}".formatted(key);
+
+            assertThat(all("partition", batch(201, "", message)))
+                    .isEqualTo(all("partition", call(201, "POST " + topic + "/messages", message)));
+        }
+    }
+
+    @Test
+    void filesAreReadAsPeopleSaveThem() throws IOException {
+        String a = "{\"payload\": \"ä}\\\"\\\\\"}";
+        for (String text : List.of(
+                a + a,
+                "\uFEFF" + a + "\r\n\r\n\uFEFF" + a,
+                a + "\r" + a,
+                "[" + a + ",\n" + a + "]",
+                (a + a).replace(" ", "\n  "))) {
+            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+                RawHttp.Answer answer = new RawHttp(leader.address())
+                        .send(
+                                "POST",
+                                "/api/v1" + topic + "/messages/batch?encoding=utf8",
+                                text.getBytes(charset),
+                                "Content-Type: application/x-www-form-urlencoded");
+                assertThat(answer.status()).as(answer.body()).isEqualTo(201);
+            }
+        }
+
+        assertThat(all("payload", get(topic + "/partitions/0/messages?max=100")))
+                .hasSize(20)
+                .containsOnly("w6R9Ilw=");
+    }
+
+    @Test
+    void invalidLineIsNamedAndNothingIsStored() {
+        assertRefused(400, "{'paylod': ''}", "the closest match is payload");
+        assertRefused(400, "{'payload': '!'}", "not valid base64");
+        assertRefused(400, "{'payload': ''\n{'payload': ''}", "not valid JSON");
+        assertRefused(400, "{'payload': 'a\\", "not valid JSON");
+        assertRefused(400, "{'original': {'a': [", "not valid JSON");
+        assertRefused(400, "{", "not valid JSON");
+        assertRefused(400, "{'original': " + "[".repeat(5000), "levels");
+        assertRefused(400, "[", "ends inside");
+        assertRefused(400, "hello", "one JSON object per line");
+        assertRefused(400, "{}", "payload is missing");
+        assertRefused(400, "{'payload': '', 'delay': '1s'}", "query parameters");
+        assertRefused(400, "{'payload': '', 'topic': 'other'}", "one request per topic");
+        assertRefused(404, "{'payload': '', 'partition': 1}", "PARTITION_NOT_FOUND");
+        assertRefused(413, "{'payload': '%s'}".formatted("a".repeat(200_000)), "MESSAGE_TOO_LARGE");
+        assertThat(batch(400, "", "\n")).contains("has no messages");
+    }
+
+    @Test
+    void exportsThatLackContentAreRefused() {
+        assertRefused(400, "{'error': {'detail': 'x', 'status': 503, 'metadata': {}}}", "the export failed");
+        assertRefused(400, "{'payload': '', 'truncated': true}", "is truncated");
+        assertRefused(400, "{'payload': '', 'offset': 1, 'headers': {'mq.damaged': 'true'}}", "damaged");
+        assertRefused(400, "{'payload': '\ufffd', 'encoding': 'utf8', 'messageId': 'x'}", "U+FFFD");
+    }
+
+    private void assertRefused(int status, String line, String cause) {
+        assertThat(batch(status, "", "{'payload': ''}\r\n\n" + line))
+                .contains("line 3 (message 2): ", "'line':'3'", cause);
+        assertThat(all("payload", fetch(0))).isEmpty();
+    }
+
+    @Test
+    void requestsAreBounded() {
+        assertThat(batch(413, "", "{'key':''}\n".repeat(100_001))).contains("line 100001: ");
+        assertThat(batch(
+                        413,
+                        "?encoding=utf8",
+                        "{'payload':'%s'}\n".formatted("a".repeat(95_000)).repeat(12)))
+                .contains("line 12: ", "for one partition");
+        assertThat(all("payload", fetch(0))).isEmpty();
+    }
+
+    @Test
+    void exportsCanBePostedBack() {
+        publish(2);
+        String received = post("receive", "{'max': 2}");
+        settle(received, "reject");
+
+        batch(201, "", send("GET " + queue + "/export", "").join().body().replace("'", ""));
+        batch(201, "", messagesOf(received));
+        batch(201, "", messagesOf(get(topic + "/messages?order=oldest&max=1")));
+        batch(201, "", "{'topic': 'printed-by-cli', 'partition': 9, 'offset': 4, 'payload': 'text', 'headers': {}}");
+
+        assertThat(all("payload", fetch(0))).containsExactly("m0", "m1", "m0", "m1", "m0", "m1", "m0", "text");
+    }
+
+    @Test
+    void delayAppliesToAllMessages() {
+        assertThat(batch(201, "?delay=1h&encoding=utf8", "{'payload': 'a'}{'payload': 'b'}"))
+                .contains("firstScheduleId")
+                .doesNotContain("firstOffset");
+
+        batch(201, "", messagesOf(get(topic + "/scheduled")));
+
+        assertThat(all("payload", fetch(0))).containsExactly("a", "b");
+    }
+
+    private static String messagesOf(String page) {
+        return page.substring(page.indexOf('['), page.indexOf(']') + 1);
+    }
+}
