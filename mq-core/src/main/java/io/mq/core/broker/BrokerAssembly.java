@@ -327,10 +327,7 @@ final class BrokerAssembly {
             GroupStarter starter,
             ConsumerAdmission admission)
             throws IOException {
-        DiskSpace diskSpace = new DiskSpace(
-                directory,
-                config.freeBytesMin(),
-                () -> shards.all().stream().anyMatch(shard -> shard.state().isStalled()));
+        DiskSpace diskSpace = new DiskSpace(directory, config.freeBytesMin(), shards::isAnyStalled);
         diskSpace.refresh();
         TopicPropagator propagator = new TopicPropagator(shards);
         GroupRegistry registry = new GroupRegistry(shards, platform.clock());

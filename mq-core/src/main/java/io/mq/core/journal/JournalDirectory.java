@@ -28,7 +28,11 @@ final class JournalDirectory {
      */
     private static final int SPARES_MAX = 1;
 
-    private static final int ZEROS_BYTES = 1 << 20;
+    /**
+     * The size of one write during preallocation. Linux caches a file in units (folios) as large as the writes that
+     * created them, and each later write and fsync walks over all blocks of its folio.
+     */
+    private static final int ZEROS_BYTES = 64 << 10;
 
     private final Disk disk;
     private final Path directory;

@@ -16,23 +16,27 @@ import java.util.function.IntFunction;
  */
 final class LogTail {
 
-    /** The cached batches, by base offset. */
-    private final ConcurrentNavigableMap<Long, CachedBatch> batches = new ConcurrentSkipListMap<>();
+    /** The cached runs, by base offset. */
+    private final ConcurrentNavigableMap<Long, Run> runs = new ConcurrentSkipListMap<>();
 
-    /** A cached batch and its location in a segment. */
-    record CachedBatch(RecordBatch batch, long segmentBase, int position) {
+    /** Adjacent batches, and their location in a segment. */
+    record Run(List<RecordBatch> batches, long segmentBase, int position, int bytes) {
 
-        private boolean isFollowedBy(CachedBatch next) {
-            return next.segmentBase == segmentBase && next.position == position + batch.sizeInBytes();
+        private long baseOffset() {
+            return batches.get(0).baseOffset();
+        }
+
+        private long nextOffset() {
+            return batches.get(batches.size() - 1).nextOffset();
         }
     }
 
-    void add(CachedBatch cached) {
-        batches.put(cached.batch.baseOffset(), cached);
+    void add(Run run) {
+        runs.put(run.baseOffset(), run);
     }
 
-    void remove(CachedBatch cached) {
-        batches.remove(cached.batch.baseOffset(), cached);
+    void remove(Run run) {
+        runs.remove(run.baseOffset(), run);
     }
 
     /**
@@ -41,43 +45,47 @@ final class LogTail {
      * @return an empty slice if the batch with this offset is not cached, or if a cached batch is corrupt
      */
     LogSlice read(long offset, int bytesMax, IntFunction<ByteBuffer> buffers) {
-        Map.Entry<Long, CachedBatch> first = batches.floorEntry(offset);
-        if (first == null || first.getValue().batch.nextOffset() <= offset) {
+        Map.Entry<Long, Run> found = runs.floorEntry(offset);
+        if (found == null || found.getValue().nextOffset() <= offset) {
             return LogSlice.EMPTY;
         }
-        CachedBatch start = first.getValue();
-        List<RecordBatch> run = runFrom(start, bytesMax);
-        if (run.stream().anyMatch(batch -> batch.damage().isPresent())) {
+        Run first = found.getValue();
+        int position = first.position;
+        int index = 0;
+        while (first.batches.get(index).nextOffset() <= offset) {
+            position += first.batches.get(index++).sizeInBytes();
+        }
+        List<RecordBatch> batches = collect(first, index, bytesMax);
+        // The search passes over the wanted batch if its header is corrupt.
+        if (batches.get(0).baseOffset() > offset
+                || batches.stream().anyMatch(batch -> batch.damage().isPresent())) {
             return LogSlice.EMPTY;
         }
-        return new LogSlice(start.segmentBase, start.position, run, bytesOf(run, buffers));
+        return new LogSlice(first.segmentBase, position, batches, bytesOf(batches, buffers));
     }
 
-    /**
-     * Collects adjacent batches, beginning with {@code start}. Stops at a gap, such as a concurrently evicted batch.
-     */
-    private List<RecordBatch> runFrom(CachedBatch start, int bytesMax) {
-        List<RecordBatch> run = new ArrayList<>();
-        run.add(start.batch);
-        int bytes = start.batch.sizeInBytes();
-        CachedBatch last = start;
-        for (CachedBatch next : batches.tailMap(start.batch.baseOffset(), false).values()) {
-            bytes += next.batch.sizeInBytes();
-            if (bytes > bytesMax || !last.isFollowedBy(next)) {
-                break;
+    /** Collects the batches from an index of the first run on. Stops at a gap, such as a concurrently evicted run. */
+    private List<RecordBatch> collect(Run first, int index, int bytesMax) {
+        List<RecordBatch> batches = new ArrayList<>();
+        int bytes = 0;
+        for (Run run = first; run != null && run.segmentBase == first.segmentBase; run = runs.get(run.nextOffset())) {
+            for (RecordBatch batch : run.batches.subList(batches.isEmpty() ? index : 0, run.batches.size())) {
+                bytes += batch.sizeInBytes();
+                if (bytes > bytesMax && !batches.isEmpty()) {
+                    return batches;
+                }
+                batches.add(batch);
             }
-            run.add(next.batch);
-            last = next;
         }
-        return run;
+        return batches;
     }
 
-    private static ByteBuffer bytesOf(List<RecordBatch> run, IntFunction<ByteBuffer> buffers) {
-        if (run.size() == 1) {
-            return run.get(0).bytes();
+    private static ByteBuffer bytesOf(List<RecordBatch> batches, IntFunction<ByteBuffer> buffers) {
+        if (batches.size() == 1) {
+            return batches.get(0).bytes();
         }
-        ByteBuffer all = buffers.apply(LogSlice.sizeOf(run));
-        run.forEach(batch -> all.put(batch.bytes()));
+        ByteBuffer all = buffers.apply(LogSlice.sizeOf(batches));
+        batches.forEach(batch -> all.put(batch.bytes()));
         return all.flip();
     }
 }

@@ -2,14 +2,15 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Slices;
-import io.mq.core.storage.LogTail.CachedBatch;
+import io.mq.core.storage.LogTail.Run;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
 /**
- * Caches the newest batches of all logs within a shared memory budget. The oldest batch is evicted first, regardless of
- * its log. Used only by the state machine thread.
+ * Caches the newest batches of all logs within a shared memory budget. The oldest are evicted first, regardless of
+ * their log. Used only by the state machine thread.
  *
  * <p>The budget is deliberately small. A reader that has caught up needs only the last few milliseconds of data, and
  * older data is in the page cache. Keeping batches longer would only add GC work.
@@ -17,10 +18,10 @@ import java.util.Queue;
 final class TailCache {
 
     /**
-     * A batch is cached only if it takes at most {@code 1 / BATCHES_MIN} of the budget, so that one large batch cannot
-     * evict all the others.
+     * An entry takes at most {@code 1 / ENTRIES_MIN} of the budget, so that it cannot evict all the others. A larger
+     * batch is not cached.
      */
-    private static final int BATCHES_MIN = 8;
+    private static final int ENTRIES_MIN = 8;
 
     /** The approximate heap overhead of a cached batch. */
     private static final int OVERHEAD_BYTES = 200;
@@ -29,10 +30,10 @@ final class TailCache {
     private final Queue<CacheEntry> oldestFirst = new ArrayDeque<>();
     private long bytes;
 
-    private record CacheEntry(LogTail tail, CachedBatch placed) {
+    private record CacheEntry(LogTail tail, Run run) {
 
         int size() {
-            return placed.batch().sizeInBytes() + OVERHEAD_BYTES;
+            return run.bytes() + run.batches().size() * OVERHEAD_BYTES;
         }
     }
 
@@ -41,15 +42,38 @@ final class TailCache {
         this.bytesMax = bytesMax;
     }
 
-    /** Caches consecutive batches that start at {@code position} in a segment. They must be visible to readers. */
+    /**
+     * Caches consecutive batches that start at {@code position} in a segment. They must be visible to readers. Small
+     * batches share an entry, because indexing each of them would cost more than writing it to the segment.
+     */
     void add(LogTail tail, long segmentBase, int position, List<RecordBatch> batches) {
         int at = position;
-        for (RecordBatch batch : batches) {
-            if (batch.sizeInBytes() + OVERHEAD_BYTES <= bytesMax / BATCHES_MIN) {
-                add(new CacheEntry(tail, new CachedBatch(detached(batch), segmentBase, at)));
+        int next = 0;
+        while (next < batches.size()) {
+            List<RecordBatch> run = runFrom(batches, next);
+            if (run.isEmpty()) {
+                at += batches.get(next++).sizeInBytes();
+            } else {
+                int runBytes = LogSlice.sizeOf(run);
+                add(new CacheEntry(tail, new Run(run, segmentBase, at, runBytes)));
+                at += runBytes;
+                next += run.size();
             }
-            at += batch.sizeInBytes();
         }
+    }
+
+    /** Returns as many batches as fit into one entry, which is none if the first is too large. */
+    private List<RecordBatch> runFrom(List<RecordBatch> batches, int first) {
+        List<RecordBatch> run = new ArrayList<>();
+        long size = 0;
+        for (RecordBatch batch : batches.subList(first, batches.size())) {
+            size += batch.sizeInBytes() + OVERHEAD_BYTES;
+            if (size > bytesMax / ENTRIES_MIN) {
+                break;
+            }
+            run.add(detached(batch));
+        }
+        return List.copyOf(run);
     }
 
     /**
@@ -61,12 +85,12 @@ final class TailCache {
     }
 
     private void add(CacheEntry entry) {
-        entry.tail.add(entry.placed);
+        entry.tail.add(entry.run);
         oldestFirst.add(entry);
         bytes += entry.size();
         while (bytes > bytesMax) {
             CacheEntry oldest = oldestFirst.remove();
-            oldest.tail.remove(oldest.placed);
+            oldest.tail.remove(oldest.run);
             bytes -= oldest.size();
         }
     }

@@ -115,6 +115,19 @@ class TailCacheTest {
     }
 
     @Test
+    void corruptOffsetWithinAnEntrySkipsNoMessage() throws Exception {
+        LogFixture fixture = open(8 * TEN_BATCHES);
+        for (String payload : List.of("a", "b", "c")) {
+            fixture.append(LogFixture.TIME, payload);
+        }
+        fixture.log().reveal();
+
+        readTail(fixture, 1, 1).batches().get(0).stamp(0, 0);
+
+        assertThat(fixture.payloadsFrom(1, 1)).containsExactly("b", "c");
+    }
+
+    @Test
     void cachedReadsMatchFileReads() {
         AtomicInteger compared = new AtomicInteger();
         Seeds.forEach(20, random -> {

@@ -3,6 +3,7 @@ package io.mq.core.broker.shard;
 import io.mq.batch.Partitioner;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Topic;
+import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
 import java.util.Collection;
 import java.util.List;
@@ -40,6 +41,16 @@ public final class Shards {
 
     public int count() {
         return all.size();
+    }
+
+    /** Returns whether any shard is {@linkplain ShardState#isStalled stalled}. Every publish calls this. */
+    public boolean isAnyStalled() {
+        for (Shard shard : all) {
+            if (shard.state().isStalled()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the catalog shard (shard 0), which holds the cluster-wide metadata such as topics and group settings. */
