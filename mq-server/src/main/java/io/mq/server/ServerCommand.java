@@ -139,6 +139,8 @@ public final class ServerCommand implements Callable<Integer> {
         setDefault("java.net.preferIPv4Stack", "false");
         // Turn off Netty's leak detection, a development aid that records a stack trace for about 1% of all buffers.
         setDefault("io.netty.leakDetection.level", "disabled");
+        // Allocating Netty's small objects is cheaper than reusing them. The memory of its buffers is still pooled.
+        setDefault("io.netty.recycler.maxCapacityPerThread", "0");
         // Let Netty, and the copy of Netty in Ratis, allocate direct buffers without zeroing them.
         setDefault("io.netty.tryReflectionSetAccessible", "true");
         setDefault("org.apache.ratis.thirdparty.io.netty.tryReflectionSetAccessible", "true");
