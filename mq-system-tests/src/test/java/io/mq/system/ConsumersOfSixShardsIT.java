@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
@@ -59,6 +60,25 @@ class ConsumersOfSixShardsIT extends QueuesContract {
             soon().untilAsserted(() -> assertThat(describe(0, name).getPartitionsList())
                     .extracting(GroupPartition::getPosition)
                     .containsOnly(1L));
+        }
+    }
+
+    @Test
+    void anyNodePublishesJsonLinesToAllShards() throws Exception {
+        publishToEach(0, 1);
+        String lines = IntStream.range(0, 2 * PARTITIONS)
+                .mapToObj(i -> "{\"payload\": \"\", \"partition\": " + i % PARTITIONS + "}")
+                .collect(Collectors.joining("\n"));
+        for (int node = 0; node <= DRAINED_NODE; node++) {
+            String stored = servers.rest(node)
+                    .json("POST", "/api/v1/topics/" + name + "/messages/batch", lines)
+                    .body();
+
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                assertThat(stored)
+                        .contains(
+                                "{\"count\":2,\"firstOffset\":%d,\"partition\":%d}".formatted(1 + 2 * node, partition));
+            }
         }
     }
 

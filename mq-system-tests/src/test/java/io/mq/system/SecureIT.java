@@ -234,6 +234,9 @@ class SecureIT {
 
         assertThat(describeOrders(grpc.build())).isEqualTo(Status.Code.PERMISSION_DENIED);
         assertThat(ProgramRun.in(directory, curl).output()).contains("shop").endsWith(":403");
+        assertThat(ProgramRun.in(directory, curl + "/messages --http1.1 -d x").output())
+                .contains("shop")
+                .endsWith(":403");
 
         change(
                 server,

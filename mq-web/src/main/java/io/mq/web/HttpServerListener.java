@@ -44,7 +44,8 @@ public class HttpServerListener implements ServletContextListener {
     public void contextInitialized(ServletContextEvent event) {
         LeaderWait leaderWait = new LeaderWait(broker, Router.LEADER_WAIT);
         if (StartupReport.hasLauncher()) {
-            disconnect = new ListenerHooks(broker.memory(), configuration, tls, authenticator, leaderWait)::remove;
+            disconnect = new ListenerHooks(
+                    broker.memory(), configuration, tls, authenticator, leaderWait, broker.router())::remove;
             return;
         }
         ServletTransport transport = new ServletTransport(broker.memory(), configuration);

@@ -1,10 +1,12 @@
 package io.mq.web;
 
+import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
 import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.filter.PublishShortcut;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.HttpMXBean;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
@@ -40,6 +42,7 @@ final class ListenerHooks implements HttpMXBean {
     private static final String CONFIG = "org.glassfish.grizzly.config.dom.NetworkConfig";
     private static final String HTTP = "com.sun.enterprise.v3.services.impl.GrizzlyService";
 
+    private final PublishShortcut shortcut;
     private final ExchangeFilter exchanges;
     private final HttpServerProbe[] probes;
 
@@ -48,13 +51,16 @@ final class ListenerHooks implements HttpMXBean {
             Configuration configuration,
             NodeTls tls,
             HttpAuthenticator authenticator,
-            LeaderWait leaderWait) {
+            LeaderWait leaderWait,
+            Router router) {
+        shortcut = new PublishShortcut(router, authenticator);
         exchanges = ExchangeFilter.install(
                 (Transport) invokeOnListener("getTransport"),
                 memory,
                 configuration,
                 authenticator::authenticateEarly,
-                leaderWait::await);
+                leaderWait::await,
+                shortcut);
         probes = new HttpServerProbe[] {
             new MalformedPathProbe(),
             new IgnoredUpgradeProbe(),
@@ -82,6 +88,7 @@ final class ListenerHooks implements HttpMXBean {
 
     @Override
     public void closing() {
+        shortcut.close();
         ShutdownHttpHandler handler = new ShutdownHttpHandler();
         filters().forEach(filter -> filter.setHttpHandler(handler));
     }

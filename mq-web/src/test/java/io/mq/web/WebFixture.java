@@ -20,6 +20,7 @@ import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
+import io.mq.web.filter.PublishShortcut;
 import io.mq.web.forward.HttpForwarderBean;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
@@ -168,7 +169,8 @@ public final class WebFixture implements AutoCloseable {
                 broker.memory(),
                 configuration,
                 authenticator::authenticateEarly,
-                leaderWait::await);
+                leaderWait::await,
+                new PublishShortcut(broker.router(), authenticator));
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Sets the security headers that restrict what a browser may do with a response. Other clients ignore them. */
@@ -25,6 +26,15 @@ public final class SecurityHeaders {
             + "; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self'; connect-src 'self'"
             + "; base-uri 'self'; form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
+    /** The headers of every response. */
+    public static final Map<String, String> DEFAULTS = Map.of(
+            POLICY,
+            DENY_ALL_POLICY,
+            "X-Content-Type-Options",
+            "nosniff",
+            "Cross-Origin-Resource-Policy",
+            "same-origin");
+
     private static final Pattern IMPORT_MAP = Pattern.compile("(?s)<script type=\"importmap\">(.*?)</script>");
 
     private SecurityHeaders() {}
@@ -34,9 +44,7 @@ public final class SecurityHeaders {
      * the given one.
      */
     public static HttpServletResponse applyTo(HttpServletRequest request, HttpServletResponse response) {
-        response.setHeader(POLICY, DENY_ALL_POLICY);
-        response.setHeader("X-Content-Type-Options", "nosniff");
-        response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
+        DEFAULTS.forEach(response::setHeader);
         return request.getHeader("X-Requested-With") == null ? response : new BearerChallengeResponse(response);
     }
 

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -85,7 +86,10 @@ public class HttpAuthenticator {
         }
         Session session = of(request) == null ? authenticate(request) : of(request);
         if (session.clientCall().isEmpty()) {
-            request.setAttribute(SESSION, session.of(client(request, session)));
+            request.setAttribute(
+                    SESSION,
+                    session.of(client(
+                            request::getHeader, () -> credentials(request), OriginAttribute.get(request), session)));
         }
     }
 
@@ -98,15 +102,16 @@ public class HttpAuthenticator {
         return session;
     }
 
-    private ClientInfo client(HttpServletRequest request, Session session) {
-        return Optional.ofNullable(request.getHeader(ClientInfo.HEADER))
-                .filter(header -> sessions.mayForward(credentials(request), session))
+    private ClientInfo client(
+            UnaryOperator<String> headers, Supplier<Credentials> credentials, RequestOrigin origin, Session session) {
+        return Optional.ofNullable(headers.apply(ClientInfo.HEADER))
+                .filter(header -> sessions.mayForward(credentials.get(), session))
                 .flatMap(ClientInfo::fromHeader)
                 .orElseGet(() -> sessions.clients()
                         .restClient(
-                                OriginAttribute.get(request).address(),
+                                origin.address(),
                                 session.userName(),
-                                Objects.toString(request.getHeader("User-Agent"), "")));
+                                Objects.toString(headers.apply("User-Agent"), "")));
     }
 
     /** Authenticates the caller without blocking a thread, before the request reaches the container. */
@@ -114,18 +119,32 @@ public class HttpAuthenticator {
         if (request.getAttribute(SESSION) != null) {
             return CompletableFuture.completedFuture(null);
         }
-        RequestOrigin origin = RequestOrigin.of(
-                sessions.proxies(),
-                request.getRemoteAddress(),
-                name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
-                        .toList());
-        CompletableFuture<Session> signedIn = sessions.signIn(
-                credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin));
+        CompletableFuture<Session> signedIn = sessions.signIn(credentials(request));
         return (signedIn.isDone() ? signedIn : signedIn.whenCompleteAsync((session, failure) -> {}, executor))
                 .thenAccept(session -> {
                     session.requireUser();
                     request.setAttribute(SESSION, session);
                 });
+    }
+
+    /** Returns the session for a request that bypasses the container. Unlike {@link #admit}, makes no cross-site check. */
+    CompletableFuture<Session> sessionOf(HttpRequestPacket request, Executor executor) {
+        return authenticateEarly(request, executor)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(failure instanceof TimeoutException ? timedOut() : failure))
+                .thenApply(signedIn -> {
+                    Session session = (Session) request.getAttribute(SESSION);
+                    return session.of(client(request::getHeader, () -> credentials(request), origin(request), session));
+                });
+    }
+
+    private RequestOrigin origin(HttpRequestPacket request) {
+        return RequestOrigin.of(
+                sessions.proxies(),
+                request.getRemoteAddress(),
+                name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
+                        .toList());
     }
 
     public static Session of(HttpServletRequest request) {
@@ -215,8 +234,7 @@ public class HttpAuthenticator {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof BrokerException refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw BrokerException.of(Reason.BROKER_BUSY, "the password check timed out; retry")
-                    .retryAfter(BUSY_RETRY);
+            throw timedOut();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
@@ -225,6 +243,15 @@ public class HttpAuthenticator {
                 permits.release();
             }
         }
+    }
+
+    private static BrokerException timedOut() {
+        return BrokerException.of(Reason.BROKER_BUSY, "the password check timed out; retry")
+                .retryAfter(BUSY_RETRY);
+    }
+
+    private Credentials credentials(HttpRequestPacket request) {
+        return credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin(request));
     }
 
     private static Credentials credentials(HttpServletRequest request) {

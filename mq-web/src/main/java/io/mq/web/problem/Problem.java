@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /**
@@ -88,6 +89,11 @@ public record Problem(
         return status == UNAUTHORIZED ? response.header(HttpHeaders.WWW_AUTHENTICATE, SIGN_IN) : response;
     }
 
+    /** Returns the WWW-Authenticate header that a response with this status needs. */
+    public static Optional<String> challenge(int status) {
+        return status == UNAUTHORIZED ? Optional.of(SIGN_IN) : Optional.empty();
+    }
+
     public byte[] json() {
         return JSON.toJson(this).getBytes(StandardCharsets.UTF_8);
     }
@@ -96,9 +102,7 @@ public record Problem(
     public void write(HttpServletResponse response) throws IOException {
         byte[] body = json();
         response.setStatus(status);
-        if (status == UNAUTHORIZED) {
-            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, SIGN_IN);
-        }
+        challenge(status).ifPresent(challenge -> response.setHeader(HttpHeaders.WWW_AUTHENTICATE, challenge));
         response.setContentType(MEDIA_TYPE);
         response.setContentLength(body.length);
         response.getOutputStream().write(body);

@@ -81,19 +81,24 @@ public final class ProblemMappers {
 
         @Override
         public Response toResponse(Throwable e) {
-            Optional<BrokerException> refusal = refusalIn(e);
-            if (refusal.isPresent()) {
-                return problemResponse(refusal.get());
-            }
-            if (e instanceof ProcessingException) {
-                return problemResponse(BrokerException.of(
-                        Reason.INVALID_FIELD,
-                        "the request cannot be read: %s; see /openapi".formatted(e.getMessage()),
-                        Map.of("field", "body")));
-            }
-            LOG.log(Level.ERROR, "A request failed unexpectedly", e);
-            return problemResponse(BrokerException.of(Reason.INTERNAL, "internal error: " + e));
+            return problemResponse(toBrokerException(e));
         }
+    }
+
+    /** Returns the error that the client gets for an exception, and logs an unexpected one. */
+    public static BrokerException toBrokerException(Throwable e) {
+        Optional<BrokerException> refusal = refusalIn(e);
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        if (e instanceof ProcessingException) {
+            return BrokerException.of(
+                    Reason.INVALID_FIELD,
+                    "the request cannot be read: %s; see /openapi".formatted(e.getMessage()),
+                    Map.of("field", "body"));
+        }
+        LOG.log(Level.ERROR, "A request failed unexpectedly", e);
+        return BrokerException.of(Reason.INTERNAL, "internal error: " + e);
     }
 
     private static Response problemResponse(BrokerException e) {

@@ -57,10 +57,11 @@ public class JsonBody implements MessageBodyReader<Record> {
             MultivaluedMap<String, String> headers,
             InputStream in)
             throws IOException {
-        return read(type, BodyText.decode(in.readAllBytes(), mediaType));
+        return read(type, in.readAllBytes(), mediaType);
     }
 
-    static <T extends Record> T read(Class<T> type, String text) {
+    public static <T extends Record> T read(Class<T> type, byte[] body, MediaType mediaType) {
+        String text = BodyText.decode(body, mediaType);
         if (text.isBlank()) {
             throw Field.invalid("body", "is empty, a JSON object is expected");
         }

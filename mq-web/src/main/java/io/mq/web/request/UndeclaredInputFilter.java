@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Rejects query parameters and bodies that the resource method does not declare. */
@@ -28,29 +30,37 @@ public class UndeclaredInputFilter implements ContainerRequestFilter {
 
     private static final int EMPTY_BODY_BYTES_MAX = 100;
 
+    private record Inputs(List<String> parameters, Optional<String> extraPrefix, boolean takesBody) {}
+
+    /** A cache, because the JDK parses a method's parameter annotations on every call. */
+    private final Map<Method, Inputs> inputs = new ConcurrentHashMap<>();
+
     @Context
     private ResourceInfo resource;
 
     @Override
     public void filter(ContainerRequestContext request) throws IOException {
-        Method method = resource.getResourceMethod();
-        Optional<String> extraPrefix = extraPrefix(method).or(() -> extraPrefix(resource.getResourceClass()));
-        if (extraPrefix.filter(String::isEmpty).isPresent()) {
+        Inputs declared = inputs.computeIfAbsent(resource.getResourceMethod(), this::inputsOf);
+        if (declared.extraPrefix().filter(String::isEmpty).isPresent()) {
             return;
         }
-        boolean takesBody =
-                Stream.of(method.getParameterAnnotations()).anyMatch(annotations -> annotations.length == 0);
         Collection<?> names = (Collection<?>) request.getProperty(RequestHead.NAMES);
-        List<String> known = parameters(method);
-        if (known.isEmpty() && !names.isEmpty()) {
+        if (declared.parameters().isEmpty() && !names.isEmpty()) {
             throw Names.unexpected(
                     names.iterator().next().toString(),
-                    takesBody ? "put it in the body" : "this request has no parameters");
+                    declared.takesBody() ? "put it in the body" : "this request has no parameters");
         }
-        requireDeclared(names, known, extraPrefix);
-        if (!takesBody && request.hasEntity()) {
+        requireDeclared(names, declared.parameters(), declared.extraPrefix());
+        if (!declared.takesBody() && request.hasEntity()) {
             requireEmptyBody(request.getEntityStream());
         }
+    }
+
+    private Inputs inputsOf(Method method) {
+        return new Inputs(
+                parameters(method),
+                extraPrefix(method).or(() -> extraPrefix(resource.getResourceClass())),
+                Stream.of(method.getParameterAnnotations()).anyMatch(annotations -> annotations.length == 0));
     }
 
     private static Optional<String> extraPrefix(AnnotatedElement declared) {

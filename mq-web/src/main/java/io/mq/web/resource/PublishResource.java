@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Publishes messages. */
+/** Publishes messages. In the launcher, {@code PublishShortcut} serves the most common requests instead. */
 @Path("topics/{topic}/messages")
 @RequestScoped
 @Produces(MediaType.APPLICATION_JSON)

@@ -136,7 +136,7 @@ final class Connections extends ConnectionProbe.Adapter {
         return isHttp2(connection, request) ? STREAM_BYTES : 0;
     }
 
-    private static boolean isHttp2(Connection connection, HttpRequestPacket request) {
+    static boolean isHttp2(Connection connection, HttpRequestPacket request) {
         return request.getProcessingState().getHttpContext().getCloseable() != connection;
     }
 

@@ -1,5 +1,7 @@
 package io.mq.web.transport;
 
+import static org.glassfish.grizzly.http.HttpServerFilter.RESPONSE_COMPLETE_EVENT;
+
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -8,6 +10,8 @@ import io.mq.core.memory.MemoryBudget;
 import io.mq.web.request.Field;
 import io.mq.web.request.OtherApplications;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +81,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         CompletableFuture<Void> await(HttpRequestPacket request);
     }
 
+    private static final Logger LOG = System.getLogger(ExchangeFilter.class.getName());
+
     private static final String BEARER = "Bearer ";
 
     private static final String UPLOAD = Upload.class.getName();
@@ -90,18 +96,25 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private final Connections connections;
     private final SignIn signIn;
     private final Delay delay;
+    private final Shortcut shortcut;
     private final long bodyBytesMax;
     private final ScheduledExecutorService timer;
 
     private Filter fileCache;
 
     private ExchangeFilter(
-            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
+            Transport transport,
+            MemoryBudget memory,
+            Configuration configuration,
+            SignIn signIn,
+            Delay delay,
+            Shortcut shortcut) {
         this.transport = transport;
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool(), Integer.MAX_VALUE);
         this.connections = new Connections(memory.limits().heapBytes());
         this.signIn = signIn;
         this.delay = delay;
+        this.shortcut = shortcut;
         this.bodyBytesMax = Upload.bytesMax(configuration);
         this.timer = HttpThreads.everyTick(this::check);
     }
@@ -111,8 +124,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
      * filter would shift the others. That would break open connections, whose state is indexed by filter position.
      */
     public static ExchangeFilter install(
-            Transport transport, MemoryBudget memory, Configuration configuration, SignIn signIn, Delay delay) {
-        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay);
+            Transport transport,
+            MemoryBudget memory,
+            Configuration configuration,
+            SignIn signIn,
+            Delay delay,
+            Shortcut shortcut) {
+        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay, shortcut);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
         return filter;
@@ -228,7 +246,41 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         }
         return request.getAttribute(UPLOAD) instanceof Upload upload
                 ? collect(filters, content, exchange, upload)
-                : filters.getInvokeAction();
+                : serve(filters, exchange);
+    }
+
+    /** Passes a request to the shortcut, or else to the container. The exchange is null for other applications. */
+    private NextAction serve(FilterChainContext filters, Exchange exchange) {
+        HttpContent content = filters.getMessage();
+        HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
+        if (exchange == null
+                || exchange.refusal().isPresent()
+                || !content.isLast()
+                || Connections.isHttp2(filters.getConnection(), request)) {
+            return filters.getInvokeAction();
+        }
+        return Exchanges.callInApplication(() -> shortcut.tryServe(request, content.getContent(), exchange.executor()))
+                .map(reply ->
+                        suspend(filters, reply, () -> send(filters, request.getResponse(), reply.join(), exchange)))
+                .orElseGet(filters::getInvokeAction);
+    }
+
+    /** Updates the exchange itself, because a filter does not see its own writes and events. */
+    private static void send(
+            FilterChainContext filters, HttpResponsePacket response, Shortcut.Reply reply, Exchange exchange) {
+        try {
+            byte[] body = reply.render(response);
+            exchange.written(body.length);
+            filters.write(
+                    HttpContent.create(response, true, Buffers.wrap(filters.getMemoryManager(), body)),
+                    countSent(exchange, body.length));
+            exchange.completeResponse();
+            filters.notifyDownstream(RESPONSE_COMPLETE_EVENT);
+        } catch (RuntimeException e) {
+            LOG.log(Level.DEBUG, "A response was aborted", e);
+            exchange.abort();
+        }
+        filters.resume(filters.getStopAction());
     }
 
     private Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
@@ -325,7 +377,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             request.removeAttribute(UPLOAD);
             filters.setMessage(HttpContent.create(
                     request, isBroken || content.isLast(), join(upload.finish(), filters.getMemoryManager())));
-            return filters.getInvokeAction();
+            return serve(filters, exchange);
         }
         CompletableFuture<Void> ready = upload.whenReadyForMore().thenRun(() -> exchange.setReceiving(true));
         NextAction continueReading = filters.getStopAction();
@@ -340,7 +392,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     }
 
     /** Stops reading until the future completes, so that TCP flow control slows the client. */
-    private NextAction suspend(FilterChainContext filters, CompletableFuture<Void> until, Runnable resume) {
+    private NextAction suspend(FilterChainContext filters, CompletableFuture<?> until, Runnable resume) {
         NextAction suspended = filters.getSuspendAction();
         filters.suspend();
         var unused = until.thenRunAsync(resume, exchanges.executor());
@@ -367,10 +419,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         return filters.getInvokeAction();
     }
 
-    private static CompletionHandler<Object> countSent(Exchange exchange, int bytes) {
+    private static <T> CompletionHandler<T> countSent(Exchange exchange, int bytes) {
         return new EmptyCompletionHandler<>() {
             @Override
-            public void completed(Object result) {
+            public void completed(T result) {
                 exchange.sent(bytes);
             }
 

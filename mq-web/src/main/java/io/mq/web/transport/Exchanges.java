@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The open {@link Exchange}s of a node, and the limits that they share.
@@ -61,7 +62,10 @@ final class Exchanges {
 
     private void execute(Runnable task) {
         try {
-            workers.execute(() -> runInApplication(task));
+            workers.execute(() -> callInApplication(() -> {
+                task.run();
+                return null;
+            }));
         } catch (RejectedExecutionException e) {
             // Do not rethrow. The exception would fail the future that submitted this task, and that future's dependent
             // stages would run on the current thread. This may be the journal thread, which must not be delayed.
@@ -73,12 +77,12 @@ final class Exchanges {
      * Runs the task with the application's class loader, because JSON-B and JAX-RS find their providers through the
      * thread's context class loader.
      */
-    private static void runInApplication(Runnable task) {
+    static <T> T callInApplication(Supplier<T> task) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(Exchanges.class.getClassLoader());
         try {
-            task.run();
+            return task.get();
         } finally {
             thread.setContextClassLoader(before);
         }

@@ -15,7 +15,7 @@ final class StallDetector {
      * How long a client may transfer nothing before it is disconnected. This is longer than the outages that a TCP
      * connection usually survives.
      */
-    private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+    private static final long IDLE_TICKS_MAX = Duration.ofSeconds(30).dividedBy(TICK);
 
     /**
      * While other requests need memory, a client must send or read {@link #STEP_BYTES} in this time, which is about 50
@@ -25,7 +25,7 @@ final class StallDetector {
 
     private static final int STEP_BYTES = 256 << 10;
 
-    private long idleTicksMax = IDLE_MAX.dividedBy(TICK);
+    private long idleTicksMax = IDLE_TICKS_MAX;
     private int idleTicks;
     private int stepTicks;
     private long stepBytes;
