@@ -48,6 +48,10 @@
         <configuration>
           <version>10</version>
           <defaultLibBundleDir>lib</defaultLibBundleDir>
+          <!-- The jars are compressed already, and the launcher unpacks the EAR at every start. -->
+          <archive>
+            <compress>false</compress>
+          </archive>
           <skinnyWars>true</skinnyWars>
           <generateApplicationXml>false</generateApplicationXml>
           <!-- File names omit the version, because application.xml and the launcher refer to files by name. -->

@@ -6,7 +6,9 @@ import fish.payara.micro.PayaraMicroRuntime;
 import fish.payara.micro.boot.AdminCommandRunner;
 import fish.payara.micro.boot.PayaraMicroBoot;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,6 +52,8 @@ final class ApplicationServer {
             HTTP + "uri-encoding=ISO-8859-1",
             HTTP + "allow-payload-for-undefined-http-methods=true",
             HTTP + "trace-enabled=true",
+            // Payara would compile the Jakarta EE schemas again for each descriptor that it reads.
+            CONFIG + "admin-service.das-config.deploy-xml-validation=none",
             CONFIG + "cdi-service.enable-implicit-cdi=false");
 
     private final PayaraMicroRuntime runtime;
@@ -80,6 +84,11 @@ final class ApplicationServer {
         micro.setHttpPort(http.port());
         if (isMqAlone) {
             micro.setMaxHttpThreads(HTTP_THREADS_MAX);
+            try (InputStream defaults = RuntimeDirectory.resource("io/mq/server/default-web.xml")) {
+                Files.copy(
+                        defaults,
+                        Files.createDirectories(domain.resolve("config")).resolve("default-web.xml"));
+            }
         } else if (!applications.isEmpty()) {
             System.setProperty(
                     CONTEXT_ROOTS,

@@ -31,6 +31,7 @@ final class ServerClassLoader extends ExplodedURLClassloader {
             "jersey-media-moxy",
             "jersey-media-multipart",
             "krazo-",
+            "microprofile-openapi",
             "microprofile-opentracing",
             "payara-jbatch",
             "payara-jsr107",

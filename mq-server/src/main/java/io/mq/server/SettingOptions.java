@@ -22,6 +22,7 @@ final class SettingOptions {
             Pattern.compile("--(config|data-dir|store-(?!cache).*|encryption-.*key.*)");
 
     private final Map<String, ArgGroupSpec.Builder> groups = new LinkedHashMap<>();
+    private final List<OptionSpec> options = new ArrayList<>();
     private final Map<String, String> keys = new LinkedHashMap<>();
 
     /** @param settings the result of {@code Settings.options()} in mq-core */
@@ -44,15 +45,17 @@ final class SettingOptions {
     private void add(Map<String, String> setting) {
         String defaultText = setting.get("default");
         keys.put(setting.get("option"), setting.get("key"));
+        OptionSpec option = OptionSpec.builder(setting.get("option"))
+                .type(String.class)
+                .paramLabel(setting.get("type").split("[ ,]")[0].toUpperCase(Locale.ROOT))
+                .description(setting.get("meaning").replace("%", "%%")
+                        + (defaultText.isEmpty() ? "" : " Default: " + defaultText + "."))
+                .build();
+        options.add(option);
         groups.computeIfAbsent(
                         setting.get("group"),
                         title -> ArgGroupSpec.builder().validate(false).heading("%n" + title + ":%n"))
-                .addArg(OptionSpec.builder(setting.get("option"))
-                        .type(String.class)
-                        .paramLabel(setting.get("type").split("[ ,]")[0].toUpperCase(Locale.ROOT))
-                        .description(setting.get("meaning").replace("%", "%%")
-                                + (defaultText.isEmpty() ? "" : " Default: " + defaultText + "."))
-                        .build());
+                .addArg(option);
     }
 
     void addTo(CommandSpec command) {
@@ -62,13 +65,12 @@ final class SettingOptions {
 
     private void addToOfflineCommands(CommandSpec command) {
         if (command.userObject() instanceof OfflineCommand) {
-            keys.keySet()
-                    .forEach(name -> command.addOption(OptionSpec.builder(name)
-                            .type(String.class)
-                            .paramLabel(command.root().findOption(name).paramLabel())
-                            .description(command.root().findOption(name).description())
-                            .hidden(!OFFLINE_OPTIONS.matcher(name).matches())
-                            .build()));
+            options.forEach(option -> command.addOption(OptionSpec.builder(option.names())
+                    .type(String.class)
+                    .paramLabel(option.paramLabel())
+                    .description(option.description())
+                    .hidden(!OFFLINE_OPTIONS.matcher(option.longestName()).matches())
+                    .build()));
         }
         command.subcommands().values().forEach(subcommand -> addToOfflineCommands(subcommand.getCommandSpec()));
     }
