@@ -117,7 +117,7 @@ class LauncherIT {
         shell.run("""
                 mkdir -p .ci/lint
                 mv bin/lint .ci/lint/run
-                for tool in dirname readlink sed env mkdir touch rm date tee awk grep find tail curl openssl; do
+                for tool in dirname readlink sed env mkdir touch rm date tee awk grep find tail nice curl openssl; do
                     ln -s "$(command -v $tool)" bin
                 done
                 """);
@@ -173,6 +173,22 @@ class LauncherIT {
 
         assertThat(outcome.status()).isEqualTo(1);
         assertThat(outcome.output()).contains(failure).doesNotContain("Passed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lint, SC2086", "spotless:check, format.log"})
+    void lintersCanRunInTheFastTierInsteadOfTheSlowTier(String step, String failure) throws IOException {
+        prepareTestRun();
+        shell.run("touch -t 202001010000 mq-dist/src mq-dist/src/*");
+        shell.export("LINT_TIER", "fast");
+        shell.run("PATH=$HOME/bin ./mq test");
+        shell.export("FAIL", step);
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Passed");
+        Shell.Outcome outcome = shell.attempt("PATH=$HOME/bin ./mq test");
+
+        assertThat(outcome.status()).isEqualTo(1);
+        assertThat(outcome.output()).contains(failure);
     }
 
     @ParameterizedTest
