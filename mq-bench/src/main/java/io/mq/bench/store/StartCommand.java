@@ -11,19 +11,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures what this version adds to the start of a node that has no object store. */
+/** Measures the start of a node that has no object store. */
 @Command(
         name = "start",
-        description = "Compare the startup time and memory of a node with default settings with another version.",
+        description = "Measure the startup time and memory of a node with default settings.",
         sortOptions = false)
 public final class StartCommand extends SampledCommand {
 
     @Option(
             names = "--baseline-jar",
-            required = true,
             paramLabel = "JAR",
-            description = "The server jar of the other version.")
+            description = "The server jar of another version to compare with.")
     private Path baselineJar;
+
+    @Option(
+            names = "--payara-jar",
+            paramLabel = "JAR",
+            description = "A Payara Micro to compare with, which deploys one servlet.")
+    private Path payaraJar;
 
     @Mixin
     private RoundsMixin rounds;
@@ -31,11 +36,24 @@ public final class StartCommand extends SampledCommand {
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
         for (int round = 0; round < rounds.count(); round++) {
-            start(
-                    "baseline",
-                    ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar),
-                    cleanup);
+            if (payaraJar != null) {
+                startPayara(directory.resolve("payara-" + round), cleanup);
+            }
+            if (baselineJar != null) {
+                start(
+                        "baseline",
+                        ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar),
+                        cleanup);
+            }
             start("current", ServerOptions.in(directory.resolve("current-" + round)), cleanup);
+        }
+    }
+
+    private void startPayara(Path directory, CleanupStack cleanup) throws IOException {
+        try (BarePayara payara = cleanup.register(() -> BarePayara.launch(payaraJar, directory))) {
+            long start = System.nanoTime();
+            payara.awaitDeployment();
+            add("payara_start_s", secondsSince(start));
         }
     }
 
