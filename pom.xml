@@ -44,8 +44,10 @@
   <properties>
     <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
          Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.
-         .mvn/jvm.config does the same for Maven. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms256m</argLine>
+         .mvn/jvm.config does the same for Maven. Compiling methods early takes less CPU time than interpreting them. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.3 -XX:+UseSerialGC -Xms256m</argLine>
+    <!-- The number of test JVMs of a module that other modules wait for. -->
+    <test.forks>2</test.forks>
     <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
@@ -572,6 +574,8 @@
     <profile>
       <id>slow</id>
       <properties>
+        <!-- The system tests take longer anyway, and each further JVM has to warm up. -->
+        <test.forks>1</test.forks>
         <enforcer.skip>true</enforcer.skip>
         <protobuf.skip>true</protobuf.skip>
         <codegen.skip>true</codegen.skip>

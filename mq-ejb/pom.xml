@@ -139,7 +139,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>3</forkCount>
+          <forkCount>2</forkCount>
           <!-- As in Payara. ThreadLocals needs it. -->
           <argLine>@{argLine} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
         </configuration>

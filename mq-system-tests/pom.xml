@@ -17,6 +17,7 @@
     <mq.ear>${project.basedir}/../mq-ear/target/mq.ear</mq.ear>
     <stock.directory>${project.build.directory}/stock-servers</stock.directory>
     <stock.skip>false</stock.skip>
+    <class-archive.directory/>
   </properties>
 
   <dependencyManagement>
@@ -409,6 +410,7 @@
           <systemPropertyVariables>
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
             <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>
+            <mq.system.class-archive>${class-archive.directory}</mq.system.class-archive>
             <mq.system.ear>${mq.ear}</mq.system.ear>
             <mq.system.rar>${project.basedir}/../mq-ra/target/mq-ra.rar</mq.system.rar>
             <mq.system.war>${project.basedir}/../mq-war/target/mq.war</mq.system.war>
@@ -433,6 +435,13 @@
       <id>fast</id>
       <properties>
         <stock.skip>true</stock.skip>
+      </properties>
+    </profile>
+    <!-- Only the slow test tier starts enough servers for a class data sharing archive to pay off. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <class-archive.directory>${project.build.directory}/class-archive</class-archive.directory>
       </properties>
     </profile>
   </profiles>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.dist.Shell.Job;
 import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,8 +51,8 @@ class ExamplesIT {
         shell.export("MQ", home.resolve("mq-" + Shell.VERSION));
         shell.export(
                 "JAVA_TOOL_OPTIONS",
-                System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "")
-                        + " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC");
+                System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " -XX:+UseSerialGC "
+                        + String.join(" ", ServerOptions.QUICK_COMPILER));
         shell.run("""
                 tar -xzf "$DIST/mq-$VERSION.tar.gz"
                 cp -R "$MQ"/examples/* .

@@ -28,7 +28,10 @@ final class RecordingCall<Q, A> implements ClientResponseObserver<Q, A>, AutoClo
     private ClientCallStreamObserver<Q> call;
 
     static ConditionFactory soon() {
-        return await().atMost(SOON).pollInterval(Duration.ofMillis(10));
+        // Poll less often in a long wait, because many conditions call a server.
+        return await().atMost(SOON)
+                .pollDelay(Duration.ofMillis(10))
+                .pollInterval((polls, previous) -> Duration.ofMillis(Math.min(10 + 2L * polls, 100)));
     }
 
     static RecordingCall<SubscribeRequest, Message> subscribe(TestClient client, SubscribeRequest.Builder request) {

@@ -1,6 +1,6 @@
 package io.mq.system.arquillian;
 
-import io.mq.system.stock.StockServer;
+import io.mq.system.containers.StockServer;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;

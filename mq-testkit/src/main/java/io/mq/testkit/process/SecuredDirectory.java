@@ -26,6 +26,8 @@ public final class SecuredDirectory {
         Files.createDirectories(server.directory());
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "-jar",
                 server.jar().toString(),
                 "secure",

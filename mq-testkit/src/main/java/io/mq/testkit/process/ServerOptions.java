@@ -42,26 +42,29 @@ public record ServerOptions(
     private static final List<String> SMALL_HEAP =
             List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
 
-    /**
-     * JVM options that cut the CPU time of startup to a third. They cost throughput and memory, which most tests do not
-     * depend on.
-     */
-    public static final List<String> QUICK_START = List.of(
+    /** JIT options for a JVM that exits too soon to benefit from the optimizing compiler. */
+    public static final List<String> QUICK_COMPILER = List.of(
             "-XX:TieredStopAtLevel=1",
             // Keep the normal code cache size. TieredStopAtLevel=1 would shrink it to 48 MB.
             "-XX:ReservedCodeCacheSize=240m",
-            // Compile methods later than usual. Most startup code runs too rarely for compilation to pay off.
-            "-XX:Tier3InvocationThreshold=800",
-            "-XX:Tier3MinInvocationThreshold=400",
-            "-XX:Tier3CompileThreshold=4000",
-            "-XX:Tier3BackEdgeThreshold=10000",
-            // Enlarge the JVM's symbol table, because the default is far too small for the classes that the server
-            // loads.
-            "-XX:+UnlockExperimentalVMOptions",
-            "-XX:SymbolTableSize=1048576",
-            "-XX:InitialHeapSize=192m",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote");
+            // Compile methods earlier than usual, which takes less CPU time than interpreting them.
+            "-XX:CompileThresholdScaling=0.3");
+
+    /**
+     * JVM options that halve the CPU time of startup. They cost throughput and memory, which most tests do not depend on.
+     */
+    public static final List<String> QUICK_START = Stream.concat(
+                    QUICK_COMPILER.stream(),
+                    Stream.of(
+                            // Enlarge the JVM's symbol table, because the default is far too small for the classes that
+                            // the server
+                            // loads.
+                            "-XX:+UnlockExperimentalVMOptions",
+                            "-XX:SymbolTableSize=1048576",
+                            "-XX:InitialHeapSize=192m",
+                            "-XX:+UnlockDiagnosticVMOptions",
+                            "-XX:-BytecodeVerificationRemote"))
+            .toList();
 
     /** Returns the options for a server on free ports, with its data in {@code directory}. */
     public static ServerOptions in(Path directory) {
@@ -69,13 +72,14 @@ public record ServerOptions(
         if (jar == null) {
             throw new IllegalStateException("-D%s=FILE must name the server's jar".formatted(JAR_PROPERTY));
         }
-        return new ServerOptions(
+        ServerOptions options = new ServerOptions(
                 Path.of(jar).toAbsolutePath(),
                 directory.toAbsolutePath(),
                 Map.of(),
                 List.of("--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0", "--data-dir", "data"),
                 Stream.concat(onSmallHeap(shipped()), QUICK_START.stream()).toList(),
                 List.of());
+        return SharedClassArchive.addTo(options);
     }
 
     /** Uses the production JVM options, for measurements. */

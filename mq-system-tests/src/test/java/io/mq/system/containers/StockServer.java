@@ -1,6 +1,7 @@
-package io.mq.system.stock;
+package io.mq.system.containers;
 
 import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jboss.shrinkwrap.api.Archive;
@@ -25,23 +27,20 @@ public abstract class StockServer implements AutoCloseable {
     /** The directory into which Maven copies the servers. */
     static final Path DISTRIBUTIONS = Path.of(System.getProperty("mq.system.stock-servers"));
 
-    static final List<String> JVM_OPTIONS = List.of(
-            "-Xms768m",
-            "-Xmx768m",
-            "-XX:+UseSerialGC",
-            "-XX:MetaspaceSize=256m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:ReservedCodeCacheSize=240m",
-            // Most code in a deployment runs too rarely for compilation or verification to pay off.
-            "-XX:Tier3InvocationThreshold=800",
-            "-XX:Tier3MinInvocationThreshold=400",
-            "-XX:Tier3CompileThreshold=4000",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-XX:+UnlockExperimentalVMOptions",
-            "-XX:SymbolTableSize=1048576",
-            // Caches hold class loaders through soft references, which would look like leaks.
-            "-XX:SoftRefLRUPolicyMSPerMB=0");
+    static final List<String> JVM_OPTIONS = Stream.concat(
+                    ServerOptions.QUICK_COMPILER.stream(),
+                    Stream.of(
+                            "-Xms768m",
+                            "-Xmx768m",
+                            "-XX:+UseSerialGC",
+                            "-XX:MetaspaceSize=256m",
+                            "-XX:+UnlockDiagnosticVMOptions",
+                            "-XX:-BytecodeVerificationRemote",
+                            "-XX:+UnlockExperimentalVMOptions",
+                            "-XX:SymbolTableSize=1048576",
+                            // Caches hold class loaders through soft references, which would look like leaks.
+                            "-XX:SoftRefLRUPolicyMSPerMB=0"))
+            .toList();
 
     final Path directory;
     final int httpPort = Ports.free();

@@ -1,6 +1,6 @@
-package io.mq.system.stock;
+package io.mq.system.containers;
 
-import static io.mq.system.stock.StockNode.CONTEXT_ROOT;
+import static io.mq.system.containers.StockNode.CONTEXT_ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;

@@ -1,4 +1,4 @@
-package io.mq.system.stock;
+package io.mq.system.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

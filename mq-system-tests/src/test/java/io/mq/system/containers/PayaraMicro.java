@@ -1,4 +1,4 @@
-package io.mq.system.stock;
+package io.mq.system.containers;
 
 import java.io.IOException;
 import java.nio.file.Files;

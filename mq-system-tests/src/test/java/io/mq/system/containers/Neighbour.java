@@ -1,4 +1,4 @@
-package io.mq.system.stock;
+package io.mq.system.containers;
 
 import jakarta.servlet.ServletException;
 import jakarta.servlet.annotation.WebServlet;
