@@ -1,5 +1,6 @@
 package io.mq.bench;
 
+import io.mq.bench.calls.CallsCommand;
 import io.mq.bench.delivery.DeliveryCommand;
 import io.mq.bench.delivery.FiltersCommand;
 import io.mq.bench.echo.StreamCommand;
@@ -14,6 +15,7 @@ import io.mq.bench.load.MixedCommand;
 import io.mq.bench.load.ProduceCommand;
 import io.mq.bench.micro.MicroCommand;
 import io.mq.bench.neighbours.NeighboursCommand;
+import io.mq.bench.peers.GuardCommand;
 import io.mq.bench.peers.PeersCommand;
 import io.mq.bench.peers.QueuesCommand;
 import io.mq.bench.peers.chart.ChartCommand;
@@ -41,6 +43,7 @@ import picocli.CommandLine.ScopeType;
             ConsumeCommand.class,
             MixedCommand.class,
             UnaryCommand.class,
+            CallsCommand.class,
             StreamCommand.class,
             LatencyCommand.class,
             NeighboursCommand.class,
@@ -54,6 +57,7 @@ import picocli.CommandLine.ScopeType;
             FiltersCommand.class,
             PeersCommand.class,
             QueuesCommand.class,
+            GuardCommand.class,
             JmsCommand.class,
             QueueStateCommand.class,
             DelayedCommand.class,

@@ -41,11 +41,22 @@ class BenchCommandTest {
         "delayed, --batch, 0",
         "delivery, --rounds, 0",
         "filters, --rounds, 0",
+        "calls, --rounds, 0",
+        "peers, --cold-runs, 0",
         "peers, --runs, 0"
     })
     void invalidNumberIsRefused(String name, String option, String value) {
         assertThat(command.execute(name, option, value)).isEqualTo(BAD_OPTION);
         assertThat(errors.toString()).contains(option, "'%s' is not an integer of at least".formatted(value));
+    }
+
+    @Test
+    void guardRefusesAMissingJarAndTooFewRounds(@TempDir Path temporary) throws IOException {
+        Path jar = temporary.resolve("mq-server.jar");
+        assertThat(command.execute("guard", jar.toString())).isEqualTo(BAD_OPTION);
+        assertThat(command.execute("guard", Files.createFile(jar).toString(), "--runs", "5"))
+                .isEqualTo(BAD_OPTION);
+        assertThat(errors.toString()).contains(jar + " is not a file", "specify at least 6");
     }
 
     @Test

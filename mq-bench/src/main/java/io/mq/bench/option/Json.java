@@ -23,6 +23,9 @@ public final class Json {
         if (value instanceof Map<?, ?> results) {
             return of(results);
         }
+        if (value instanceof Double number && !Double.isFinite(number)) {
+            return "null";
+        }
         return value instanceof Number ? plain(value) : "\"" + value + "\"";
     }
 

@@ -2,25 +2,31 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.mq.MqPeer;
 import io.mq.bench.peers.workload.MeasurementBudget;
+import io.mq.bench.peers.workload.Topics;
+import io.mq.bench.peers.workload.Turn;
 import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.process.CpuTime;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The main class of the child JVM that runs the clients for one broker. For each workload it prints a line such as
- * {@code started publish-100B}, followed by the results, such as {@code measured publish-100B 93150.2}.
+ * The main class of the child JVM that runs the clients for one broker. For each input line, such as {@code measure publish-100B}, it runs one turn and prints the {@link Sample}.
  */
 @Command(name = "peer-load")
 final class PeerLoadCommand implements Callable<Integer> {
 
-    static final String STARTED = "started";
-    static final String MEASURED = "measured";
+    static final String WARM_UP = "warm-up";
+    static final String MEASURE = "measure";
 
     @Option(names = "--broker", required = true)
     private String broker;
@@ -28,8 +34,11 @@ final class PeerLoadCommand implements Callable<Integer> {
     @Option(names = "--addresses", required = true, split = ",")
     private List<String> addresses;
 
-    @Option(names = "--only", required = true, split = ",", converter = PeersCommand.ToWorkload.class)
-    private List<Workload> workloads;
+    @Option(names = "--pids", required = true, split = ",")
+    private List<Long> pids;
+
+    @Option(names = "--measured", required = true)
+    private Duration measured;
 
     @Option(names = "--quick")
     private boolean isQuick;
@@ -45,17 +54,18 @@ final class PeerLoadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Peer peer = broker.equals(Peers.MQ.name())
+        Peer peer = broker.equals(Peers.MQ.name()) || broker.equals(MqPeer.BASELINE)
                 ? Peers.MQ
                 : Peers.find(broker, tuning.peers()).orElseThrow();
         try (BrokerClient client = peer.connect(addresses)) {
-            MeasurementBudget budget = MeasurementBudget.of(isQuick, addresses.size());
-            Workload.warmUp(client, budget);
-            for (Workload workload : workloads) {
-                System.out.println(STARTED + " " + workload.label());
-                List<Double> results = workload.run(client, budget);
-                System.out.println(MEASURED + " " + workload.label() + " "
-                        + results.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            MeasurementBudget budget = new MeasurementBudget(measured, isQuick);
+            Topics topics = new Topics(client);
+            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                String[] words = line.split(" ");
+                Turn turn = new Turn(client, topics, budget, new CpuTime(pids), words[0].equals(WARM_UP));
+                System.out.println(
+                        Workload.find(words[1]).orElseThrow().run(turn).toLine());
             }
         }
         return 0;

@@ -1,37 +1,26 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.Workload;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Runs the same workloads on mq and on other brokers, one after another on this machine. */
+/** Runs the same workloads on mq and on other brokers, in turns on this machine. */
 @Command(
         name = "peers",
         description = {
             "Run the same workloads on mq, Kafka and NATS JetStream, and report mq's ratio to each.",
             "Each broker has one node, or three nodes and three replicas with --cluster.",
-            "Needs half an hour and 10 GB of temporary disk space, or three minutes and 3 GB for"
-                    + " a rough estimate with --quick."
+            "Reports medians, ranges and server CPU time, both right after the start and warm.",
+            "Needs about six minutes and 2 GB of temporary disk space per broker."
         },
         sortOptions = false)
 public final class PeersCommand extends SideBySideCommand {
-
-    private static final int RUNS = 3;
-
-    @Option(
-            names = "--runs",
-            converter = WholeNumber.FromOne.class,
-            paramLabel = "N",
-            description = "Number of runs per broker. Medians are reported. Default: 3.")
-    private Integer runs;
 
     @Option(
             names = "--only",
@@ -51,11 +40,6 @@ public final class PeersCommand extends SideBySideCommand {
             description = "Brokers to compare with: kafka, kafka-fsync, nats. Default: all that are available"
                     + " on this machine.")
     private List<String> peers = Peers.OTHERS.stream().map(Peer::name).toList();
-
-    @Override
-    int runs(boolean isQuick) {
-        return Objects.requireNonNullElse(runs, isQuick ? 1 : RUNS);
-    }
 
     @Override
     List<Workload> workloads(Topology topology) {

@@ -2,57 +2,146 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
-import io.mq.bench.peers.broker.RunningBroker;
+import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
- * Runs a comparison of brokers. Each repetition measures all brokers in turn (A, B, A, B, …), so that changing load on
- * the machine affects them equally. Only one broker and one client process run at a time.
+ * Runs a comparison of brokers. Only one broker is under load at a time.
+ *
+ * <ol>
+ * <li>In each cold round, each broker starts with an empty directory and runs all workloads at once.
+ * <li>The brokers of the last cold round keep running, and warm up.
+ * <li>In each warm round, the brokers take turns at each workload. The two sides of a ratio are thus measured within seconds, under nearly the same background load.
+ * </ol>
  */
 final class PeersRun {
+
+    /** A workload is warm once the JIT compilers of broker and client use less than this during a turn. */
+    private static final double WARM_COMPILER_CORES = 0.1;
 
     private final RunPlan plan;
     private final CleanupStack cleanup;
     private final Progress progress;
-    private final Results results = new Results();
+    private final Map<Peer, Contestant> contestants = new LinkedHashMap<>();
+    private final Outcome outcome = new Outcome(new Results(), new Results());
 
-    PeersRun(RunPlan plan, CleanupStack cleanup, Progress progress) {
+    private PeersRun(RunPlan plan, CleanupStack cleanup, Progress progress) {
         this.plan = plan;
         this.cleanup = cleanup;
         this.progress = progress;
     }
 
-    Results run() throws IOException {
-        for (int run = 1; run <= plan.runs(); run++) {
-            for (Peer broker : plan.brokers()) {
-                measureBroker("run %d of %d, %s".formatted(run, plan.runs(), broker.name()), broker);
-            }
+    static Outcome run(RunPlan plan, Progress progress) throws IOException, InterruptedException {
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            return new PeersRun(plan, cleanup, progress).run();
         }
-        return results;
     }
 
-    private void measureBroker(String title, Peer broker) throws IOException {
-        progress.show(title + ": starting");
-        Path directory = cleanup.register(() -> BrokerRunDirectory.create(plan.directory()))
-                .path();
-        RunningBroker running = broker.start(directory, plan.topology(), cleanup);
-        BrokerMemory memory = BrokerMemory.of(running.pids());
-        progress.show(title + ": warming up");
-        LoadProcess load = cleanup.register(() -> LoadProcess.launch(broker, running.addresses(), plan));
-        Consumer<Workload> started = workload -> {
-            memory.resetPeak();
-            progress.show(title + ": " + workload.label());
-        };
-        load.follow(started, (workload, figures) -> {
-            results.add(workload, broker.name(), figures);
-            memory.peakBytes().ifPresent(bytes -> results.addRssPeak(workload, broker.name(), bytes));
-            progress.measured(title, workload, figures);
-        });
-        progress.show(title + ": stopping");
-        cleanup.release();
-        progress.clear();
+    private Outcome run() throws IOException, InterruptedException {
+        try {
+            for (int round = 1; round <= plan.coldRounds(); round++) {
+                coldRound(round);
+            }
+            for (Peer broker : plan.brokers()) {
+                warmUp(broker);
+            }
+            for (int round = 1; round <= plan.warmRounds(); round++) {
+                warmRound(round);
+            }
+            return outcome;
+        } catch (IOException e) {
+            if (cleanup.isOver()) {
+                // After Ctrl-C, the exception only means that the child processes were killed, so do not report it.
+                // System.exit blocks until the cleanup hook has finished.
+                progress.clear();
+                System.exit(1);
+            }
+            throw e;
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private void coldRound(int round) throws IOException, InterruptedException {
+        for (Peer broker : plan.order(round)) {
+            String title = "cold %d of %d, %s".formatted(round, plan.coldRounds(), broker.name());
+            progress.show(title + ": starting");
+            contestants.put(broker, Contestant.start(broker, plan, cleanup));
+            for (Workload workload : plan.workloads()) {
+                measure(title, broker, workload, outcome.cold());
+            }
+            if (round == plan.coldRounds()) {
+                contestants.get(broker).settle();
+            } else {
+                contestants.clear();
+                cleanup.release();
+            }
+        }
+    }
+
+    /** Cycles through the workloads, because one workload can invalidate code that was compiled for another. */
+    private void warmUp(Peer broker) throws IOException, InterruptedException {
+        Contestant contestant = contestants.get(broker);
+        Deque<Workload> compiling = new ArrayDeque<>(plan.workloads());
+        long start = System.nanoTime();
+        while (!compiling.isEmpty()
+                && System.nanoTime() - start < plan.warmUpMax().toNanos()) {
+            Workload workload = compiling.remove();
+            progress.show("warm-up, %s: %s".formatted(broker.name(), workload.label()));
+            CoreUse compilers = new CoreUse(contestant.cpu()::compilerNanos);
+            Sample unused = contestant.run(workload, true);
+            if (compilers.cores() >= WARM_COMPILER_CORES) {
+                compiling.add(workload);
+            }
+        }
+        progress.warmedUp(broker.name(), Duration.ofNanos(System.nanoTime() - start), List.copyOf(compiling));
+        contestant.settle();
+    }
+
+    private void warmRound(int round) throws IOException, InterruptedException {
+        for (Workload workload : plan.workloads()) {
+            for (Peer broker : plan.order(round)) {
+                measure(
+                        "warm %d of %d, %s".formatted(round, plan.warmRounds(), broker.name()),
+                        broker,
+                        workload,
+                        outcome.warm());
+                contestants.get(broker).settle();
+            }
+        }
+    }
+
+    private void measure(String title, Peer broker, Workload workload, Results results) throws IOException {
+        progress.show(title + ": " + workload.label());
+        Contestant contestant = contestants.get(broker);
+        contestant.memory().resetPeak();
+        CoreUse compilers = new CoreUse(contestant.cpu()::compilerNanos);
+        CoreUse waiting = new CoreUse(() -> contestants.values().stream()
+                .filter(other -> other != contestant)
+                .mapToLong(other -> other.cpu().nanos())
+                .sum());
+        Sample sample = contestant.run(workload, false);
+        results.add(workload, broker.name(), sample);
+        contestant.memory().peakBytes().ifPresent(bytes -> results.addRssPeak(workload, broker.name(), bytes));
+        progress.measured(title, workload, sample, compilers.cores(), waiting.cores());
+    }
+
+    /** Measures the average number of busy cores since its creation. */
+    private record CoreUse(LongSupplier cpuNanos, long cpuNanosBefore, long startNanos) {
+        CoreUse(LongSupplier cpuNanos) {
+            this(cpuNanos, cpuNanos.getAsLong(), System.nanoTime());
+        }
+
+        double cores() {
+            return (double) Math.max(0, cpuNanos.getAsLong() - cpuNanosBefore) / (System.nanoTime() - startNanos);
+        }
     }
 }

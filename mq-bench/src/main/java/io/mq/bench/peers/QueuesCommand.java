@@ -1,6 +1,5 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
@@ -14,17 +13,10 @@ import picocli.CommandLine.Option;
         description = {
             "Compare queue groups with Kafka's share groups.",
             "Measures confirmed individual acks per second with 1, 10 and 100 workers, and"
-                    + " publish-to-worker latency. Takes four minutes."
+                    + " publish-to-worker latency. Takes about 20 minutes."
         },
         sortOptions = false)
 public final class QueuesCommand extends SideBySideCommand {
-
-    @Option(
-            names = "--runs",
-            converter = WholeNumber.FromOne.class,
-            paramLabel = "N",
-            description = "Number of runs per broker. Medians are reported. Default: 1.")
-    private int runs = 1;
 
     @Option(
             names = "--only",
@@ -43,11 +35,6 @@ public final class QueuesCommand extends SideBySideCommand {
             description = "Brokers to compare with: kafka, kafka-fsync. Default: kafka-fsync, which is as"
                     + " durable as mq.")
     private List<String> peers = List.of("kafka-fsync");
-
-    @Override
-    int runs(boolean isQuick) {
-        return runs;
-    }
 
     @Override
     List<Workload> workloads(Topology topology) {

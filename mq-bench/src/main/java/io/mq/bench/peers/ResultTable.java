@@ -1,37 +1,62 @@
 package io.mq.bench.peers;
 
+import io.mq.bench.compare.Summary;
 import io.mq.bench.peers.broker.Peer;
-import io.mq.bench.peers.workload.Measure;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/**
- * Formats the results as a table. It has a column for each broker, and further columns for mq's result divided by each
- * other broker's result. A table of memory use follows.
- */
+/** Formats the cold and the warm results beside each other broker, and then the memory use. */
 final class ResultTable {
 
     private static final String LABEL = "%-30s";
+    private static final String ROW = LABEL + "%39s%39s%25s%n";
     private static final String CELL = "%16s";
     private static final double BYTES_PER_MB = 1e6;
 
     private ResultTable() {}
 
     /** @param brokers the measured brokers, with mq first */
-    static String of(Results results, List<Peer> brokers) {
+    static String of(Outcome outcome, List<Peer> brokers) {
         List<String> names = brokers.stream().map(Peer::name).toList();
-        StringBuilder table = new StringBuilder("%n".formatted()).append(LABEL.formatted("median"));
-        names.forEach(name -> table.append(CELL.formatted(name)));
-        others(names).forEach(name -> table.append(CELL.formatted("mq/" + name)));
-        table.append("%n".formatted());
-        for (Workload workload : results.workloads()) {
-            Measure measure = workload.measure();
-            for (int statistic = 0; statistic < measure.statisticNames().size(); statistic++) {
-                table.append(row(results, names, workload, statistic));
-            }
+        return tables("cold", outcome.cold(), names)
+                + tables("warm", outcome.warm(), names)
+                + "Higher rates are better, and lower latency and server CPU time. Ratios are taken in each round.%n"
+                        .formatted()
+                + memory(outcome.warm(), names);
+    }
+
+    private static String tables(String phase, Results results, List<String> names) {
+        String mq = names.get(0);
+        return names.size() == 1
+                ? table(phase, results, mq, Optional.empty())
+                : names.stream()
+                        .skip(1)
+                        .map(peer -> table(phase, results, mq, Optional.of(peer)))
+                        .collect(Collectors.joining());
+    }
+
+    private static String table(String phase, Results results, String mq, Optional<String> peer) {
+        StringBuilder table = new StringBuilder(System.lineSeparator());
+        table.append(ROW.formatted(
+                phase + ": median (range)",
+                mq,
+                peer.orElse(""),
+                peer.map(name -> mq + "/" + name).orElse("")));
+        for (Figure figure : results.figures()) {
+            Function<String, String> value =
+                    name -> results.summary(figure, name).format(figure.format());
+            Function<String, String> ratio =
+                    name -> Summary.of(results.ratios(figure, mq, name)).format("%.2f"::formatted);
+            table.append(ROW.formatted(
+                    figure.label(),
+                    value.apply(mq),
+                    peer.map(value).orElse(""),
+                    peer.map(ratio).orElse("")));
         }
-        table.append("Higher throughput and lower latency are better.%n".formatted());
-        return table.append(memory(results, names)).toString();
+        return table.toString();
     }
 
     /**
@@ -53,21 +78,5 @@ final class ResultTable {
         StringBuilder head = new StringBuilder("%n".formatted()).append(LABEL.formatted("peak RSS, MB"));
         names.forEach(name -> head.append(CELL.formatted(name)));
         return head.append("%n".formatted()).append(rows).toString();
-    }
-
-    private static String row(Results results, List<String> names, Workload workload, int statistic) {
-        Measure measure = workload.measure();
-        String label =
-                "%s %s".formatted(workload.label(), measure.statisticNames().get(statistic));
-        StringBuilder row = new StringBuilder(LABEL.formatted(label.strip() + ", " + measure.unit()));
-        names.forEach(name -> row.append(CELL.formatted(measure.format(results.median(workload, name, statistic)))));
-        others(names)
-                .forEach(name -> row.append(
-                        CELL.formatted("%.2f".formatted(results.ratio(workload, names.get(0), name, statistic)))));
-        return row.append("%n".formatted()).toString();
-    }
-
-    private static List<String> others(List<String> names) {
-        return names.subList(1, names.size());
     }
 }

@@ -1,6 +1,7 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Summary;
+import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -10,17 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 
-/** Collects the results of all runs by workload and broker. */
+/** Collects the results of all rounds by workload and broker. */
 final class Results {
 
-    private final Map<Workload, Map<String, List<List<Double>>>> runs = new EnumMap<>(Workload.class);
+    private final Map<Workload, Map<String, List<Sample>>> runs = new EnumMap<>(Workload.class);
     private final Map<Workload, Map<String, Long>> rssPeaks = new EnumMap<>(Workload.class);
 
-    void add(Workload workload, String broker, List<Double> results) {
+    void add(Workload workload, String broker, Sample sample) {
         runs.computeIfAbsent(workload, absent -> new LinkedHashMap<>())
                 .computeIfAbsent(broker, absent -> new ArrayList<>())
-                .add(results);
+                .add(sample);
     }
 
     /** @param bytes the peak resident memory of the broker's processes during this workload */
@@ -38,15 +40,28 @@ final class Results {
         return runs.keySet();
     }
 
-    /** @param statistic an index into {@code workload.measure().statisticNames()} */
-    double median(Workload workload, String broker, int statistic) {
-        return Median.of(runs.get(workload).get(broker).stream()
-                .map(results -> results.get(statistic))
-                .toList());
+    List<Figure> figures() {
+        return workloads().stream()
+                .flatMap(workload -> Figure.of(workload).stream())
+                .toList();
     }
 
-    /** Returns the median of {@code broker} divided by the median of {@code other}. */
-    double ratio(Workload workload, String broker, String other, int statistic) {
-        return median(workload, broker, statistic) / median(workload, other, statistic);
+    Summary summary(Figure figure, String broker) {
+        return Summary.of(rounds(figure, broker));
+    }
+
+    /** Returns the figure of {@code broker} divided by that of {@code other}, for each round. */
+    List<Double> ratios(Figure figure, String broker, String other) {
+        List<Double> dividends = rounds(figure, broker);
+        List<Double> divisors = rounds(figure, other);
+        return IntStream.range(0, dividends.size())
+                .mapToObj(round -> dividends.get(round) / divisors.get(round))
+                .toList();
+    }
+
+    private List<Double> rounds(Figure figure, String broker) {
+        return runs.get(figure.workload()).get(broker).stream()
+                .map(figure.value()::applyAsDouble)
+                .toList();
     }
 }

@@ -5,23 +5,30 @@ import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
  * The configuration of a broker comparison.
  *
- * @param runs how many times each broker is measured, at least 1
+ * @param coldRounds how many times each broker is started and measured at once, at least 1
+ * @param warmUpMax the time after which a broker starts no further warm-up turn
+ * @param warmRounds how many times each broker is measured after its warm-up, at least 1
  * @param brokers the brokers to measure, with mq first
  * @param topology the topology used for every broker
  * @param tuning producer setting overrides for the other brokers, as command-line arguments for the client process
  * @param directory the parent of the brokers' data directories
  */
 record RunPlan(
-        int runs,
+        int coldRounds,
+        Duration warmUpMax,
+        int warmRounds,
         List<Peer> brokers,
         Topology topology,
         List<Workload> workloads,
-        boolean isQuick,
+        MeasurementBudget budget,
         List<String> tuning,
         Path directory) {
 
@@ -29,7 +36,10 @@ record RunPlan(
         return workloads.stream().anyMatch(Workload::needsQueueClient);
     }
 
-    MeasurementBudget budget() {
-        return MeasurementBudget.of(isQuick, topology.nodes());
+    /** Returns the brokers in the order of their turns. The order rotates, so that no broker always goes first. */
+    List<Peer> order(int round) {
+        List<Peer> order = new ArrayList<>(brokers);
+        Collections.rotate(order, 1 - round);
+        return order;
     }
 }

@@ -25,8 +25,8 @@ final class SettingsReport {
         out.println("all brokers");
         out.printf(LINE, "machine", machine(plan));
         out.printf(LINE, "load", load(plan));
-        out.printf(LINE, "client JVM", clientJvm() + ", a new one for each broker and run");
-        out.printf(LINE, "runs", runs(plan));
+        out.printf(LINE, "client JVM", clientJvm() + ", a new one for each start of a broker");
+        out.printf(LINE, "rounds", rounds(plan));
         for (Peer broker : plan.brokers()) {
             out.printf("%s %s%n", broker.name(), broker.version());
             out.printf(LINE, "durability", broker.durability(plan.topology()));
@@ -73,14 +73,15 @@ final class SettingsReport {
         return arguments.stream().filter(argument -> argument.startsWith("-X")).collect(Collectors.joining(" "));
     }
 
-    private static String runs(RunPlan plan) {
+    private static String rounds(RunPlan plan) {
         MeasurementBudget budget = plan.budget();
-        return "%d; after a start and %d s of warm-up each workload %d s after %d s of its own; consumers read %,d messages of 100 B and %,d of 1 KiB, again and again"
+        return "%d cold, up to %d s of warm-up, %d warm; a turn measures %d s, or %d s for latency; consumers repeatedly read %,d messages of 100 B and %,d of 1 KiB"
                 .formatted(
-                        plan.runs(),
-                        budget.firstWarmUp().toSeconds(),
+                        plan.coldRounds(),
+                        plan.warmUpMax().toSeconds(),
+                        plan.warmRounds(),
                         budget.measured().toSeconds(),
-                        budget.warmUp().toSeconds(),
+                        budget.measuredForLatency().toSeconds(),
                         budget.storedMessages(100),
                         budget.storedMessages(1024));
     }

@@ -1,12 +1,11 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.chart.PeersChart;
+import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
-import io.mq.bench.server.Directories;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,24 +22,31 @@ import picocli.CommandLine.Spec;
 /** Base class of the commands that run the same workloads on mq and on other brokers. */
 abstract class SideBySideCommand implements Callable<Integer> {
 
-    @Option(names = "--quick", description = "Run once with short measurements, in under three minutes.")
+    private static final int ROUNDS = 5;
+    private static final int WARM_UP_SECONDS = 100;
+
+    @Option(names = "--quick", description = "Run one short round without a warm-up, in about three minutes.")
     private boolean isQuick;
 
     @Option(
-            names = "--cluster",
-            description = "Run three local nodes of each broker with three replicas. A message is acknowledged"
-                    + " when at least two nodes have it.")
-    private boolean isCluster;
+            names = "--runs",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Number of rounds. Medians and ranges are reported. Default: 5.")
+    private Optional<Integer> runs = Optional.empty();
+
+    @Option(
+            names = "--cold-runs",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Number of cold rounds, each of which restarts the brokers. Default: as --runs.")
+    private Optional<Integer> coldRuns = Optional.empty();
+
+    @Mixin
+    private RunMixin run;
 
     @Mixin
     private Tuning tuning;
-
-    @Option(
-            names = "--data-dir",
-            paramLabel = "DIR",
-            description = "Directory for the brokers' temporary data, created if missing. Default: the system's"
-                    + " temporary directory.")
-    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
             names = "--chart",
@@ -54,8 +60,6 @@ abstract class SideBySideCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    abstract int runs(boolean isQuick);
-
     abstract List<Workload> workloads(Topology topology);
 
     /** Returns the names of the brokers to compare mq with. */
@@ -66,37 +70,29 @@ abstract class SideBySideCommand implements Callable<Integer> {
         PrintStream comments = isJsonWanted ? System.err : System.out;
         requireValidTuning();
         requireWritableChart();
-        Path existing = existingDirectory();
-        Topology topology = isCluster ? Topology.CLUSTER : Topology.ALONE;
+        Path existing = run.existingDirectory();
+        Topology topology = run.topology();
         List<Peer> brokers =
                 availableBrokers(workloads(topology).stream().anyMatch(Workload::needsQueueClient), comments);
+        int rounds = runs.orElse(isQuick ? 1 : ROUNDS);
         RunPlan plan = new RunPlan(
-                runs(isQuick), brokers, topology, workloads(topology), isQuick, tuning.arguments(), existing);
+                coldRuns.orElse(rounds),
+                run.warmUpMax(isQuick ? 0 : WARM_UP_SECONDS),
+                rounds,
+                brokers,
+                topology,
+                workloads(topology),
+                new MeasurementBudget(run.measured(isQuick ? 1 : 2), isQuick),
+                tuning.arguments(),
+                existing);
         SettingsReport.print(plan, comments);
-        try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            Results results = results(plan, cleanup);
-            String lines = JsonLines.of(results, brokers, topology);
-            System.out.print(isJsonWanted ? lines : ResultTable.of(results, brokers));
-            if (chart != null) {
-                Files.writeString(chart, PeersChart.of(lines.lines().toList()));
-            }
-            return 0;
+        Outcome outcome = PeersRun.run(plan, new Progress(comments));
+        String lines = JsonLines.of(outcome, brokers, topology);
+        System.out.print(isJsonWanted ? lines : ResultTable.of(outcome, brokers));
+        if (chart != null) {
+            Files.writeString(chart, PeersChart.of(lines.lines().toList()));
         }
-    }
-
-    private Results results(RunPlan plan, CleanupStack cleanup) throws IOException {
-        Progress progress = new Progress(isJsonWanted);
-        try {
-            return new PeersRun(plan, cleanup, progress).run();
-        } catch (IOException e) {
-            progress.clear();
-            if (cleanup.isOver()) {
-                // After Ctrl-C, the exception only means that the child processes were killed, so do not report it.
-                // System.exit blocks until the cleanup hook has finished.
-                System.exit(1);
-            }
-            throw e;
-        }
+        return 0;
     }
 
     private void requireValidTuning() {
@@ -111,7 +107,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
         }
     }
 
-    /** Checks the chart's path before the benchmark starts, so that a bad path does not waste a run of half an hour. */
+    /** Checks the chart's path before the benchmark starts, so that a bad path does not waste a long run. */
     private void requireWritableChart() {
         if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
             throw new ParameterException(
@@ -124,22 +120,10 @@ abstract class SideBySideCommand implements Callable<Integer> {
         return file.toAbsolutePath().getParent();
     }
 
-    private Path existingDirectory() {
-        try {
-            return Directories.create(directory);
-        } catch (IOException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--data-dir %s cannot be used: %s; specify a new or existing directory on a disk with enough free space"
-                            .formatted(directory, e.getMessage()),
-                    e);
-        }
-    }
-
     private List<Peer> availableBrokers(boolean needsQueues, PrintStream comments) {
         List<Peer> present = new ArrayList<>(List.of(Peers.MQ));
         List<Peer> tuned = tuning.peers();
-        for (String name : peers()) {
+        for (String name : peers().stream().distinct().toList()) {
             Peer peer = Peers.find(name, tuned).orElseThrow();
             Optional<String> absence = needsQueues && peer.queueSettings().isEmpty()
                     ? Optional.of("this program has no queue workers for it")

@@ -60,6 +60,10 @@ public final class BenchProcess implements Closeable {
         }
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Returns the next line of the process's standard output, or empty at end of output. */
     public Optional<String> nextLine() throws IOException {
         return Optional.ofNullable(out.readLine());

@@ -9,6 +9,8 @@ public interface BrokerClient extends Closeable {
     /** Creates a topic, which must not exist yet. */
     void createTopic(String topic) throws IOException;
 
+    void deleteTopic(String topic) throws IOException;
+
     /**
      * Creates a producer with its own connection.
      *

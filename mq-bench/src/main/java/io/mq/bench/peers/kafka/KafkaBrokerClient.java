@@ -41,6 +41,12 @@ final class KafkaBrokerClient implements QueueClient {
                         .all());
     }
 
+    @Override
+    public void deleteTopic(String topic) throws IOException {
+        administer(
+                "delete the topic", admin -> admin.deleteTopics(List.of(topic)).all());
+    }
+
     private void administer(String what, Function<Admin, Future<Void>> call) throws IOException {
         try (Admin admin = Admin.create(properties(Map.of()))) {
             call.apply(admin).get();

@@ -43,6 +43,9 @@ final class KafkaServer {
         // the measurement starts.
         settings.put("group.share.heartbeat.interval.ms", "1000");
         settings.put("group.share.min.heartbeat.interval.ms", "1000");
+        // By default, Kafka removes a deleted topic's files a minute later, during another broker's turn.
+        settings.put("log.segment.delete.delay.ms", "100");
+        settings.put("log.initial.task.delay.ms", "100");
         if (usesFsync) {
             settings.put("log.flush.interval.messages", "1");
         }

@@ -30,6 +30,13 @@ final class MqBrokerClient implements QueueClient {
     }
 
     @Override
+    public void deleteTopic(String topic) {
+        try (MqClient client = client()) {
+            client.admin().deleteTopic(topic).join();
+        }
+    }
+
+    @Override
     public Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) {
         return mode == PublishMode.SINGLE
                 ? new UnaryPublisher(topic, Endpoint.open(addresses.get(0)).connect(), acknowledgements)

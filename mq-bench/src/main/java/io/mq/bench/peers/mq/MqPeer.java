@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
 /** mq with the same settings as {@code ./mq server}. */
@@ -22,14 +23,27 @@ public final class MqPeer implements Peer {
 
     private static final String VERSION_FILE = "/META-INF/maven/io.mq/mq-bench/pom.properties";
 
-    @Override
-    public String name() {
-        return "mq";
+    /** The name of the build that this one is compared with. */
+    public static final String BASELINE = "baseline";
+
+    private final Optional<Path> baselineJar;
+
+    /** @param baselineJar the server of another build, or empty for this build's */
+    public MqPeer(Optional<Path> baselineJar) {
+        this.baselineJar = baselineJar;
     }
 
-    /** Returns the version of this build, which is also the server's version. */
+    @Override
+    public String name() {
+        return baselineJar.isPresent() ? BASELINE : "mq";
+    }
+
+    /** Returns the version of this build, or the path of the baseline's jar. */
     @Override
     public String version() throws IOException {
+        if (baselineJar.isPresent()) {
+            return baselineJar.get().toString();
+        }
         Properties properties = new Properties();
         try (InputStream in = MqPeer.class.getResourceAsStream(VERSION_FILE)) {
             if (in != null) {
@@ -73,7 +87,8 @@ public final class MqPeer implements Peer {
 
     @Override
     public RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException {
-        ServerOptions options = ServerOptions.in(directory).asShipped();
+        ServerOptions shipped = ServerOptions.in(directory).asShipped();
+        ServerOptions options = baselineJar.map(shipped::withJar).orElse(shipped);
         return topology.isCluster() ? MqCluster.start(options, topology, cleanup) : startAlone(options, cleanup);
     }
 

@@ -60,6 +60,15 @@ final class NatsBrokerClient implements BrokerClient {
     }
 
     @Override
+    public void deleteTopic(String topic) throws IOException {
+        try {
+            connection.jetStreamManagement().deleteStream(topic);
+        } catch (JetStreamApiException e) {
+            throw new IOException("cannot delete the NATS stream: " + e, e);
+        }
+    }
+
+    @Override
     public Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) throws IOException {
         int max = mode == PublishMode.SINGLE ? PublishMode.SINGLES_IN_FLIGHT : inFlightMax;
         return new NatsPublisher(topic, connect(options), acknowledgements, max);

@@ -1,12 +1,12 @@
 package io.mq.bench.peers.workload;
 
 import io.mq.bench.peers.broker.Acknowledgements;
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Deliveries;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.QueueClient;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -23,6 +23,9 @@ final class AckLoad implements Load {
      * times, workers are still joining or are running out of work.
      */
     private static final long EDGE_MESSAGES = 50_000;
+
+    /** Covers the heartbeat interval within which Kafka's workers get their assignments. */
+    private static final Duration LEAD_IN = Duration.ofSeconds(1);
 
     private final int workers;
 
@@ -42,20 +45,25 @@ final class AckLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The workers run in the background until they are closed.
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
-            throws IOException, InterruptedException {
-        long messages = budget.storedMessages(BYTES);
-        ConsumeLoad.store(client, topic, PublishMode.JOBS, messages, BYTES);
-        SampledRate rate = new SampledRate(budget.warmUp(), budget.measured());
-        for (int pass = 0; !rate.isComplete(); pass++) {
+    public Sample run(Turn turn) throws IOException, InterruptedException {
+        long messages = turn.budget().storedMessages(BYTES);
+        String topic = turn.topics().backlog(PublishMode.JOBS, messages, BYTES);
+        SampledRate rate = new SampledRate(LEAD_IN, turn.budget().measured());
+        long cpuNanos = 0;
+        long acks = 0;
+        while (!rate.isComplete()) {
             Acknowledgements confirmed = new Acknowledgements();
-            try (Closeable group =
-                    ((QueueClient) client).work(topic, topic + "-" + pass, workers, Deliveries.IGNORED, confirmed)) {
+            try (Closeable group = ((QueueClient) turn.client())
+                    .work(topic, turn.topics().newName(), workers, Deliveries.IGNORED, confirmed)) {
                 confirmed.await(EDGE_MESSAGES, TIMEOUT);
+                long cpuBefore = turn.serverCpu().nanos();
+                long before = confirmed.count();
                 sample(confirmed, messages - EDGE_MESSAGES, rate);
+                acks += confirmed.count() - before;
+                cpuNanos += turn.serverCpu().nanos() - cpuBefore;
             }
         }
-        return List.of(rate.perSecond());
+        return Sample.of(List.of(rate.perSecond()), cpuNanos, acks);
     }
 
     private static void sample(Acknowledgements confirmed, long countMax, SampledRate rate)

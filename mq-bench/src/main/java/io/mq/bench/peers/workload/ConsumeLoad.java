@@ -1,9 +1,6 @@
 package io.mq.bench.peers.workload;
 
-import io.mq.bench.peers.broker.Acknowledgements;
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.PublishMode;
-import io.mq.bench.peers.broker.Publisher;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -26,39 +23,20 @@ final class ConsumeLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
-            throws IOException, InterruptedException {
-        long messages = budget.storedMessages(bytes);
-        store(client, topic, PublishMode.BATCHED, messages, bytes);
-        passes(client, topic, messages, budget.warmUp().toNanos());
-        return List.of(passes(client, topic, messages, budget.measured().toNanos()));
-    }
-
-    static void store(BrokerClient client, String topic, PublishMode mode, long messages, int bytes)
-            throws IOException, InterruptedException {
-        Acknowledgements acknowledgements = new Acknowledgements();
-        byte[] payload = Payloads.random(bytes);
-        try (Publisher publisher = client.publisher(topic, mode, acknowledgements)) {
-            for (long i = 0; i < messages; i++) {
-                publisher.publish(payload);
-            }
-            acknowledgements.await(messages, TIMEOUT);
-        }
-    }
-
-    /** Reads the whole topic repeatedly for at least {@code nanosMin}, and returns the messages per second. */
     @SuppressWarnings("try") // The consumer runs in the background until it is closed.
-    private static double passes(BrokerClient client, String topic, long messages, long nanosMin)
-            throws IOException, InterruptedException {
+    public Sample run(Turn turn) throws IOException, InterruptedException {
+        long messages = turn.budget().storedMessages(bytes);
+        String topic = turn.topics().backlog(PublishMode.BATCHED, messages, bytes);
+        long cpuBefore = turn.serverCpu().nanos();
         long nanos = 0;
         long received = 0;
-        while (nanos < nanosMin) {
+        while (nanos < turn.budget().measured().toNanos()) {
             Arrivals arrivals = new Arrivals(messages);
-            try (Closeable consumer = client.consume(topic, arrivals)) {
+            try (Closeable consumer = turn.client().consume(topic, arrivals)) {
                 nanos += arrivals.await(TIMEOUT);
             }
             received += messages - 1;
         }
-        return received / (nanos / 1e9);
+        return Sample.of(List.of(received / (nanos / 1e9)), turn.serverCpu().nanos() - cpuBefore, received);
     }
 }

@@ -14,6 +14,7 @@ final class Delays implements Deliveries {
 
     private final long ignored;
     private final long expected;
+    private final CountDownLatch first = new CountDownLatch(1);
     private final CountDownLatch end = new CountDownLatch(1);
 
     /** Accessed only by the consumer's thread until the {@code end} latch is released. */
@@ -31,6 +32,7 @@ final class Delays implements Deliveries {
     @Override
     public void delivered(long head) {
         received++;
+        first.countDown();
         if (received > ignored && received <= expected) {
             histogram.recordValue(Math.max(0, System.nanoTime() - head));
         }
@@ -43,7 +45,15 @@ final class Delays implements Deliveries {
     public void failed(Throwable cause) {
         if (end.getCount() > 0) {
             failure = cause;
+            first.countDown();
             end.countDown();
+        }
+    }
+
+    /** Waits for the first message, or for a failure, which {@link #await} then reports. */
+    void awaitFirst(Duration timeout) throws IOException, InterruptedException {
+        if (!first.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new IOException("no message has arrived after " + timeout);
         }
     }
 

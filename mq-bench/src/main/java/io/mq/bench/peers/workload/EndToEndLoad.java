@@ -8,7 +8,6 @@ import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
@@ -19,6 +18,9 @@ import org.HdrHistogram.Histogram;
 class EndToEndLoad implements Load {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+    /** The JIT optimizes a method after up to 15,000 calls, which would take many turns at the measured rate. */
+    private static final int WARM_UP_SPEED = 4;
 
     private final int rate;
     private final int bytes;
@@ -39,44 +41,40 @@ class EndToEndLoad implements Load {
 
     @Override
     @SuppressWarnings("try") // The consumer runs in the background until it is closed.
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
-            throws IOException, InterruptedException {
-        long warmUp = messages(budget.warmUp());
-        long measured = messages(budget.measured());
-        Delays delays = new Delays(probes() + warmUp, measured);
+    public Sample run(Turn turn) throws IOException, InterruptedException {
+        int perSecond = turn.isWarmUp() ? rate * WARM_UP_SPEED : rate;
+        long leadIn = turn.budget().leadIn().toMillis() * perSecond / 1000;
+        long measured = turn.budget().measuredForLatency().toMillis() * perSecond / 1000;
+        String topic = turn.topics().createTemporary();
+        Delays delays = new Delays(1 + leadIn, measured);
         Acknowledgements acknowledgements = new Acknowledgements();
-        try (Publisher publisher = client.publisher(topic, PublishMode.PROMPT, acknowledgements);
-                Closeable consumer = consume(client, topic, delays, publisher)) {
-            publish(publisher, warmUp + measured, acknowledgements);
+        try (Publisher publisher = turn.client().publisher(topic, PublishMode.PROMPT, acknowledgements);
+                Closeable consumer = consume(turn.client(), topic, delays)) {
+            // Connecting to a new topic or joining a group can take longer than the lead-in.
+            publisher.publish(new byte[bytes]);
+            acknowledgements.await(1, TIMEOUT);
+            delays.awaitFirst(TIMEOUT);
+            long cpuBefore = turn.serverCpu().nanos();
+            publish(publisher, leadIn + measured, perSecond, acknowledgements);
             Histogram histogram = delays.await(TIMEOUT);
-            return List.of(millis(histogram, 50), millis(histogram, 99), millis(histogram, 99.9));
+            return Sample.of(
+                    List.of(millis(histogram, 50), millis(histogram, 99), millis(histogram, 99.9)),
+                    turn.serverCpu().nanos() - cpuBefore,
+                    leadIn + measured);
         }
     }
 
     /** Starts the consumer. Subclasses can start a queue worker instead. */
-    Closeable consume(BrokerClient client, String topic, Deliveries deliveries, Publisher publisher)
-            throws IOException, InterruptedException {
+    Closeable consume(BrokerClient client, String topic, Deliveries deliveries) throws IOException {
         return client.consume(topic, deliveries);
     }
 
-    /**
-     * Returns how many messages {@link #consume} publishes to check that the consumer is ready. These messages are not
-     * measured.
-     */
-    int probes() {
-        return 0;
-    }
-
-    private long messages(Duration duration) {
-        return duration.toMillis() * rate / 1000;
-    }
-
-    private void publish(Publisher publisher, long messages, Acknowledgements acknowledgements)
+    private void publish(Publisher publisher, long messages, int perSecond, Acknowledgements acknowledgements)
             throws IOException, InterruptedException {
         byte[] payload = Payloads.random(bytes);
         long start = System.nanoTime();
         for (long i = 0; i < messages; i++) {
-            long due = start + i * NANOS_PER_SECOND / rate;
+            long due = start + i * NANOS_PER_SECOND / perSecond;
             DueTime.await(due);
             acknowledgements.check();
             publisher.publish(Payloads.withHead(payload, due));

@@ -1,9 +1,7 @@
 package io.mq.bench.peers.workload;
 
-import io.mq.bench.peers.broker.BrokerClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
 /** Generates load on a broker and measures the result. */
 interface Load {
@@ -20,7 +18,5 @@ interface Load {
         return false;
     }
 
-    /** @param topic an existing empty topic */
-    List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
-            throws IOException, InterruptedException;
+    Sample run(Turn turn) throws IOException, InterruptedException;
 }

@@ -1,7 +1,6 @@
 package io.mq.bench.peers.workload;
 
 import io.mq.bench.peers.broker.Acknowledgements;
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
 import java.io.IOException;
@@ -28,24 +27,25 @@ final class PublishLoad implements Load {
     }
 
     @Override
-    public List<Double> run(BrokerClient client, String topic, MeasurementBudget budget)
-            throws IOException, InterruptedException {
-        return List.of(rate(client, topic, budget.warmUp(), budget.measured()));
-    }
-
-    /** Publishes through the warm-up and the measured interval, and returns the acknowledged messages per second. */
-    double rate(BrokerClient client, String topic, Duration warmUp, Duration measured)
-            throws IOException, InterruptedException {
+    public Sample run(Turn turn) throws IOException, InterruptedException {
         Acknowledgements acknowledgements = new Acknowledgements();
         byte[] payload = Payloads.random(bytes);
-        try (Publisher publisher = client.publisher(topic, mode, acknowledgements)) {
-            long sent = publish(publisher, payload, warmUp, acknowledgements);
+        try (Publisher publisher = turn.client().publisher(turn.topics().createTemporary(), mode, acknowledgements)) {
+            // Connecting to a new topic can take longer than the lead-in.
+            publisher.publish(payload);
+            acknowledgements.await(1, TIMEOUT);
+            long sent = 1 + publish(publisher, payload, turn.budget().leadIn(), acknowledgements);
+            long cpuBefore = turn.serverCpu().nanos();
             long before = acknowledgements.count();
             long start = System.nanoTime();
-            sent += publish(publisher, payload, measured, acknowledgements);
-            double rate = (acknowledgements.count() - before) / ((System.nanoTime() - start) / 1e9);
+            sent += publish(publisher, payload, turn.budget().measured(), acknowledgements);
+            // Extend a turn that stalled throughout, because a rate of zero has no ratio.
+            acknowledgements.await(before + 1, TIMEOUT);
+            long messages = acknowledgements.count() - before;
+            double rate = messages / ((System.nanoTime() - start) / 1e9);
+            long cpuNanos = turn.serverCpu().nanos() - cpuBefore;
             acknowledgements.await(sent, TIMEOUT);
-            return rate;
+            return Sample.of(List.of(rate), cpuNanos, messages);
         }
     }
 

@@ -1,10 +1,8 @@
 package io.mq.bench.peers.workload;
 
-import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Topology;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +23,6 @@ public enum Workload {
     ACKS_10("acks-10", new AckLoad(10)),
     ACKS_100("acks-100", new AckLoad(100)),
     QUEUE_E2E_500("queue-e2e-500", new QueueEndToEndLoad(500, 100));
-
-    private static final String WARM_UP = "warm-up";
-    private static final int WARM_UP_BYTES = 100;
 
     private final String label;
 
@@ -66,20 +61,11 @@ public enum Workload {
         return load.measure();
     }
 
-    /** Warms up the client and the broker before the first workload, so that startup costs are not measured. */
-    public static void warmUp(BrokerClient client, MeasurementBudget budget) throws IOException, InterruptedException {
-        client.createTopic(WARM_UP);
-        double unused = new PublishLoad(PublishMode.BATCHED, WARM_UP_BYTES)
-                .rate(client, WARM_UP, budget.firstWarmUp(), Duration.ZERO);
-    }
-
-    /**
-     * Runs this workload and returns the statistics defined by {@link #measure}. A workload creates its own topic, so
-     * it can run only once per broker.
-     */
-    public List<Double> run(BrokerClient client, MeasurementBudget budget) throws IOException, InterruptedException {
-        client.createTopic(label);
-        return load.run(client, label, budget);
+    /** Runs this workload once, and deletes what it published so that many rounds fit on the disk. */
+    public Sample run(Turn turn) throws IOException, InterruptedException {
+        Sample sample = load.run(turn);
+        turn.topics().deleteTemporary();
+        return sample;
     }
 
     @Override

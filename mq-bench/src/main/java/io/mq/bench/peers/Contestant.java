@@ -1,0 +1,72 @@
+package io.mq.bench.peers;
+
+import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.broker.RunningBroker;
+import io.mq.bench.peers.workload.Sample;
+import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.process.CpuTime;
+import io.mq.testkit.cluster.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/** A started broker and its client process, which stay idle while other brokers take their turns. */
+final class Contestant {
+
+    /** Long enough to measure CPU time that advances in steps of 10 ms. */
+    private static final Duration QUIET_INTERVAL = Duration.ofMillis(200);
+
+    /** Above the CPU use of an idle node, and far below that of a JIT compiler or GC at work. */
+    private static final double QUIET_CORES_PER_NODE = 0.15;
+
+    /** Limits the wait for a broker that never becomes quiet. The results report its CPU use. */
+    private static final int QUIET_INTERVALS_MAX = 50;
+
+    private final RunningBroker running;
+    private final LoadProcess load;
+
+    private Contestant(RunningBroker running, LoadProcess load) {
+        this.running = running;
+        this.load = load;
+    }
+
+    static Contestant start(Peer broker, RunPlan plan, CleanupStack cleanup) throws IOException {
+        Path directory = cleanup.register(() -> BrokerRunDirectory.create(plan.directory()))
+                .path();
+        RunningBroker running = broker.start(directory, plan.topology(), cleanup);
+        return new Contestant(running, cleanup.register(() -> LoadProcess.launch(broker, running, plan)));
+    }
+
+    Sample run(Workload workload, boolean isWarmUp) throws IOException {
+        return load.run(workload, isWarmUp);
+    }
+
+    BrokerMemory memory() {
+        return BrokerMemory.of(running.pids());
+    }
+
+    /** Returns the CPU time of the broker and its client together. */
+    CpuTime cpu() {
+        return new CpuTime(
+                Stream.concat(running.pids().stream(), Stream.of(load.pid())).toList());
+    }
+
+    /**
+     * Waits for the work that a turn leaves behind, such as JIT compilation and write-back, so that it does not slow down
+     * the next broker. Suspending the processes instead would expire their sessions and start elections.
+     */
+    void settle() throws IOException, InterruptedException {
+        CpuTime cpu = cpu();
+        double quietNanos = QUIET_CORES_PER_NODE * running.pids().size() * QUIET_INTERVAL.toNanos();
+        for (int i = 0; i < QUIET_INTERVALS_MAX; i++) {
+            long before = cpu.nanos();
+            Thread.sleep(QUIET_INTERVAL.toMillis());
+            if (cpu.nanos() - before <= quietNanos) {
+                break;
+            }
+        }
+        Programs.run("sync");
+    }
+}

@@ -1,0 +1,125 @@
+package io.mq.bench.peers;
+
+import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Verdict;
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.mq.MqPeer;
+import io.mq.bench.peers.workload.MeasurementBudget;
+import io.mq.bench.peers.workload.Workload;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Compares this build's server with another build's, to find a regression before it is merged. */
+@Command(
+        name = "guard",
+        description = {
+            "Compare this build with another server jar in publishing, consuming, unary calls and latency.",
+            "Both servers get this build's client and JVM options. Takes about five minutes.",
+            "Exits with status 3 if a warm figure is worse by more than the tolerance in nearly all rounds."
+        },
+        sortOptions = false)
+public final class GuardCommand implements Callable<Integer> {
+
+    /** Distinct from 1, a failed run, and 2, a bad option. */
+    private static final int REGRESSION = 3;
+
+    private static final int WARM_UP_SECONDS = 60;
+
+    @Parameters(paramLabel = "JAR", description = "The mq-server.jar of the baseline.")
+    private Path jar;
+
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Number of warm rounds, at least 6. Default: 9, of which 8 must agree.")
+    private int rounds = 9;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "WORKLOAD",
+            converter = PeersCommand.ToWorkload.class,
+            description = "Workloads of 'peers' or 'queues' to run. Default: publish-100B, consume-100B,"
+                    + " unary-publish, e2e-1000.")
+    private List<Workload> workloads =
+            List.of(Workload.PUBLISH_100B, Workload.CONSUME_100B, Workload.UNARY_PUBLISH, Workload.E2E_1000);
+
+    @Option(
+            names = "--tolerance",
+            paramLabel = "PERCENT",
+            converter = WholeNumber.FromZero.class,
+            description = "The difference that does not count. Default: 5.")
+    private int tolerancePercent = 5;
+
+    @Mixin
+    private RunMixin run;
+
+    @Option(names = "--json", description = "Print JSON lines as 'peers' does, and the verdicts to standard error.")
+    private boolean isJsonWanted;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!Files.isRegularFile(jar)) {
+            throw new ParameterException(
+                    spec.commandLine(), "%s is not a file; specify the mq-server.jar of another build".formatted(jar));
+        }
+        if (rounds < Verdict.ROUNDS_MIN) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--runs %d cannot tell a regression from noise; specify at least %d"
+                            .formatted(rounds, Verdict.ROUNDS_MIN));
+        }
+        PrintStream comments = isJsonWanted ? System.err : System.out;
+        List<Peer> builds = List.of(Peers.MQ, new MqPeer(Optional.of(jar)));
+        RunPlan plan = new RunPlan(
+                1,
+                run.warmUpMax(WARM_UP_SECONDS),
+                rounds,
+                builds,
+                run.topology(),
+                workloads,
+                new MeasurementBudget(run.measured(1), false),
+                List.of(),
+                run.existingDirectory());
+        SettingsReport.print(plan, comments);
+        Outcome outcome = PeersRun.run(plan, new Progress(comments));
+        System.out.print(
+                isJsonWanted ? JsonLines.of(outcome, builds, plan.topology()) : ResultTable.of(outcome, builds));
+        return judge(outcome.warm(), tolerancePercent / 100.0, comments::println);
+    }
+
+    /** Prints a verdict on each figure, and returns the exit status. */
+    static int judge(Results results, double tolerance, Consumer<String> out) {
+        out.accept("");
+        boolean isWorse = false;
+        for (Figure figure : results.figures()) {
+            List<Double> ratios = results.ratios(figure, Peers.MQ.name(), MqPeer.BASELINE);
+            Verdict verdict = Verdict.of(ratios, figure.isHigherBetter(), tolerance);
+            out.accept("%-30s%6.2f  %s".formatted(figure.label(), Median.of(ratios), verdict));
+            isWorse |= verdict == Verdict.WORSE;
+        }
+        out.accept(
+                isWorse
+                        ? "This build is worse than the baseline."
+                        : "No regression beyond the noise. To decide an UNCLEAR figure, use --only with more --runs.");
+        return isWorse ? REGRESSION : 0;
+    }
+}

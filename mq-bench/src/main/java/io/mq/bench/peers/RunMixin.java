@@ -1,0 +1,74 @@
+package io.mq.bench.peers;
+
+import io.mq.bench.option.WholeNumber;
+import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.server.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that all comparisons share, whether with other brokers or with another build. */
+final class RunMixin {
+
+    @Option(
+            names = "--cluster",
+            description = "Run three local nodes of each broker with three replicas. A message is acknowledged"
+                    + " when at least two nodes have it.")
+    private boolean isCluster;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Measured time of a turn, doubled for latency. Default: 2, or 1 for guard and --quick.")
+    private Optional<Integer> seconds = Optional.empty();
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            converter = WholeNumber.FromZero.class,
+            description = "Limit on each broker's warm-up, which ends earlier if the JIT has finished."
+                    + " Default: 100 per node, or 60 for guard.")
+    private Optional<Integer> warmUpSeconds = Optional.empty();
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Directory for the brokers' temporary data, created if missing. Default: the system's"
+                    + " temporary directory.")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    Topology topology() {
+        return isCluster ? Topology.CLUSTER : Topology.ALONE;
+    }
+
+    Duration measured(int secondsByDefault) {
+        return Duration.ofSeconds(seconds.orElse(secondsByDefault));
+    }
+
+    /** The default grows with the node count, because the nodes' JIT compilers share the same cores. */
+    Duration warmUpMax(int secondsPerNodeByDefault) {
+        return Duration.ofSeconds(
+                warmUpSeconds.orElse(secondsPerNodeByDefault * topology().nodes()));
+    }
+
+    Path existingDirectory() {
+        try {
+            return Directories.create(directory);
+        } catch (IOException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--data-dir %s cannot be used: %s; specify a new or existing directory on a disk with enough free space"
+                            .formatted(directory, e.getMessage()),
+                    e);
+        }
+    }
+}

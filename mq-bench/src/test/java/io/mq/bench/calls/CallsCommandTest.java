@@ -1,0 +1,37 @@
+package io.mq.bench.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.mq.bench.calls.CallLoad.Step;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CallsCommandTest {
+
+    @Test
+    void onlyRequestsThatWereAnsweredAndStoredCount() throws IOException {
+        H2load.Report report = H2load.Report.parse("""
+                requests: 100 total, 164 started, 100 done, 90 succeeded, 10 failed, 0 errored, 0 timeout
+                traffic: 9KB (9216) total, 1KB (1024) headers (space savings 90.00%), 2KB (2048) data
+                """);
+
+        assertThat(report.bodyBytes()).isEqualTo(2048);
+        assertThat(Step.of(report, 154, 0)).isEqualTo(new Step(90, 10, 0));
+        assertThat(Step.of(report, 40, 0)).isEqualTo(new Step(40, 60, 0));
+        assertThatIOException().isThrownBy(() -> Step.of(report, 0, 0)).withMessageContaining("all 100 requests");
+    }
+
+    @Test
+    void theFirstStepsAreComparedWithTheWarmMedian() {
+        assertThat(CallsCommand.results(steps(10, 30), steps(70, 80, 900), List.of()))
+                .containsEntry("first_10s_to_warm", 0.25)
+                .doesNotContainKey("publish_to_ping");
+    }
+
+    private static List<Step> steps(long... successes) {
+        return Arrays.stream(successes).mapToObj(count -> new Step(count, 0, 1)).toList();
+    }
+}
