@@ -57,8 +57,17 @@ public final class LagScanner {
     private final Executor executor;
     private final Map<GroupOffset.Key, Gap> gaps = new ConcurrentHashMap<>();
 
-    /** The partitions that the current round has yet to scan. Used only by the running step. */
+    /** The partitions that the current round has yet to scan. Changed only by the running step. */
     private final Deque<GroupOffset.Key> turns = new ArrayDeque<>();
+
+    /** Whether a gap was added or left unfinished since the last round began. */
+    private volatile boolean hasPendingGaps = true;
+
+    /** The state's version when the last round began. */
+    private volatile long scannedVersion;
+
+    /** When the last step ended. */
+    private volatile long scannedNanos;
 
     /** Guarded by {@code this}. */
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
@@ -93,7 +102,9 @@ public final class LagScanner {
 
     /** Scans a partition from {@code next} on even if the group has no filter, until the group moves on. */
     public void watch(String group, PartitionId partition, long next) {
-        gaps.putIfAbsent(new GroupOffset.Key(group, partition), emptyGap(group, next));
+        if (gaps.putIfAbsent(new GroupOffset.Key(group, partition), emptyGap(group, next)) == null) {
+            hasPendingGaps = true;
+        }
     }
 
     private Gap emptyGap(String group, long offset) {
@@ -108,7 +119,7 @@ public final class LagScanner {
 
     /** Starts a step of limited duration unless one is running, and returns its completion. */
     public synchronized CompletableFuture<Void> advance() {
-        if (running.isDone() && (!gaps.isEmpty() || hasFilteredGroups())) {
+        if (running.isDone() && isDue() && (!gaps.isEmpty() || hasFilteredGroups())) {
             try {
                 running = CompletableFuture.runAsync(this::step, executor).exceptionally(failure -> {
                     LOG.log(Level.WARNING, "The scan for filtered messages failed and will be retried", failure);
@@ -121,6 +132,14 @@ public final class LagScanner {
         return running.copy();
     }
 
+    /** Returns whether a step could find anything new. On an idle node, only the expiry of a message changes a gap. */
+    private boolean isDue() {
+        return hasPendingGaps
+                || !turns.isEmpty()
+                || state.version() != scannedVersion
+                || context.nanoTime() - scannedNanos >= RECHECK_INTERVAL.toNanos();
+    }
+
     private boolean hasFilteredGroups() {
         return state.groupSettings()
                 .anyMatch(settings -> !settings.isQueue() && !settings.filter().isEmpty());
@@ -128,11 +147,13 @@ public final class LagScanner {
 
     private void step() {
         if (turns.isEmpty()) {
+            scannedVersion = state.version();
             state.groups().stream()
                     .filter(group -> !state.settings(group).isQueue()
                             && !state.filter(group).isAll())
                     .flatMap(state::offsets)
                     .forEach(offset -> watch(offset.group(), offset.partition(), offset.offset()));
+            hasPendingGaps = false;
             turns.addAll(gaps.keySet());
         }
         // Long scans use only the time that is left after every partition has had its turn.
@@ -144,6 +165,10 @@ public final class LagScanner {
                 unfinished.add(key);
             }
         }
+        if (!unfinished.isEmpty()) {
+            hasPendingGaps = true;
+        }
+        scannedNanos = context.nanoTime();
     }
 
     /** Reads at most once, and returns whether the gap has grown and may grow further. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.ListIterator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The durable state of a shard, which changes only through commands. The same commands in the same order produce an
@@ -58,6 +59,7 @@ public final class ShardState implements StateMachine {
 
     private final CommandHandlers handlers = new CommandHandlers();
     private StateListener listener = StateListener.NONE;
+    private final AtomicLong version = new AtomicLong();
 
     private ShardState(ShardDirectory directory, LogStorage storage) {
         catalog = new Catalog(parts, () -> listener);
@@ -132,6 +134,7 @@ public final class ShardState implements StateMachine {
     /** Loads the state from another node's snapshot. The snapshot's segment files must already be installed. */
     public void replaceBy(StateImage image) throws IOException {
         load(image);
+        version.incrementAndGet();
         catalog.topics().forEach(listener::topicChanged);
     }
 
@@ -161,6 +164,11 @@ public final class ShardState implements StateMachine {
      */
     public boolean hasDeleted(int topicId) {
         return catalog.hasDeleted(topicId);
+    }
+
+    /** Returns a number that grows after each group of commands has become visible, and after a snapshot is loaded. */
+    long version() {
+        return version.get();
     }
 
     public Catalog catalog() {
@@ -273,7 +281,9 @@ public final class ShardState implements StateMachine {
     @Override
     public boolean reveal() {
         try {
-            return logs.reveal();
+            boolean isRevealed = logs.reveal();
+            version.incrementAndGet();
+            return isRevealed;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

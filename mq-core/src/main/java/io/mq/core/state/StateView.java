@@ -41,6 +41,11 @@ public final class StateView {
         this.records = shards.get(0).groups();
     }
 
+    /** Returns a number that grows after any shard has changed. It is not comparable between nodes. */
+    public long version() {
+        return shards.stream().mapToLong(ShardState::version).sum();
+    }
+
     // Topics
 
     public Optional<Topic> topic(String name) {

@@ -99,7 +99,7 @@ final class DeliveryFixture {
                 }),
                 new MemoryAccount(Share.BATCH_CACHE, 9 << 20));
         subscriptions = new Subscriptions(
-                new StateView(List.of(state)),
+                view(),
                 context,
                 new DeliveryConfig(STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX),
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
@@ -149,7 +149,7 @@ final class DeliveryFixture {
 
     private CompletableFuture<Void> begin(
             String group, Topic topic, StartPosition start, Consumer<Collection<Integer>> onStored) {
-        FirstOffsets offsets = new FirstOffsets(new StateView(List.of(state)), group, topic, start);
+        FirstOffsets offsets = new FirstOffsets(view(), group, topic, start);
         return CompletableFuture.runAsync(
                 () -> {
                     store(group, offsets);
@@ -212,7 +212,7 @@ final class DeliveryFixture {
      */
     Subscriptions formerCoordinator() {
         return new Subscriptions(
-                new StateView(List.of(state)),
+                view(),
                 context,
                 new DeliveryConfig(STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX),
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
@@ -268,6 +268,10 @@ final class DeliveryFixture {
 
     WatchedDisk disk() {
         return disk;
+    }
+
+    StateView view() {
+        return new StateView(List.of(state));
     }
 
     DeliveryContext context() {

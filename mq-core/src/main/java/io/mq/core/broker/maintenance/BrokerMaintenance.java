@@ -29,7 +29,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -195,8 +194,7 @@ public final class BrokerMaintenance {
     public static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
         Runnable guarded = new GuardedTask(
                 task, interval, e -> LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e));
-        var unused =
-                scheduler.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        new AlignedTask(guarded, interval, System::nanoTime).startOn(scheduler);
     }
 
     private void checkpointIfDue(ShardData data) throws IOException {
