@@ -1,0 +1,96 @@
+package io.mq.cluster.ratisfixes;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.ratis.metrics.LongCounter;
+import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.MetricRegistryInfo;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * Discards Ratis's metrics, which mq does not export. The default implementation updates several histograms per entry
+ * on each node, and has no off switch. Ratis finds this class through {@link java.util.ServiceLoader}.
+ */
+public final class DisabledMetrics extends MetricRegistries {
+
+    private static final LongCounter COUNTER = new LongCounter() {
+        @Override
+        public void inc(long amount) {}
+
+        @Override
+        public void dec(long amount) {}
+
+        @Override
+        public long getCount() {
+            return 0;
+        }
+    };
+
+    private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
+        @Override
+        public Timekeeper timer(String name) {
+            return () -> () -> 0;
+        }
+
+        @Override
+        public LongCounter counter(String name) {
+            return COUNTER;
+        }
+
+        @Override
+        public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {}
+
+        @Override
+        public boolean remove(String name) {
+            return false;
+        }
+
+        @Override
+        public MetricRegistryInfo getMetricRegistryInfo() {
+            return info;
+        }
+    }
+
+    @Override
+    public RatisMetricRegistry create(MetricRegistryInfo info) {
+        return new Registry(info);
+    }
+
+    @Override
+    public Optional<RatisMetricRegistry> get(MetricRegistryInfo info) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Set<MetricRegistryInfo> getMetricRegistryInfos() {
+        return Set.of();
+    }
+
+    @Override
+    public Collection<RatisMetricRegistry> getMetricRegistries() {
+        return List.of();
+    }
+
+    @Override
+    public boolean remove(MetricRegistryInfo info) {
+        return false;
+    }
+
+    @Override
+    public void clear() {}
+
+    @Override
+    public void addReporterRegistration(Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {}
+
+    @Override
+    public void enableJmxReporter() {}
+
+    @Override
+    public void enableConsoleReporter(TimeDuration interval) {}
+}
