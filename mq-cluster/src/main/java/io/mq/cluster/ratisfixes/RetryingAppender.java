@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -13,6 +14,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 
 /**
  * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around three
@@ -58,6 +60,7 @@ final class RetryingAppender extends GrpcLogAppender {
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ChunkedEntrySender chunks;
+    private final AwaitForSignal signal = new RetainedSignal(this);
 
     /** The highest commit index for which a client may be waiting at the follower. */
     private volatile long commitAwaited;
@@ -82,6 +85,11 @@ final class RetryingAppender extends GrpcLogAppender {
     }
 
     @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    @Override
     public void run() throws IOException {
         if (getServer().getStateMachine() instanceof ReplicationHooks hooks) {
             Runnable wake = this::notifyImmediately;
@@ -102,10 +110,16 @@ final class RetryingAppender extends GrpcLogAppender {
      * <p>Ratis repeats this request while the follower fetches a snapshot. This override removes the Raft configuration
      * from most of the repeats, because a follower briefly has no configuration while it adopts the received one. If
      * the follower started an election at that moment, it would conclude that it was removed, and shut down.
+     *
+     * <p>It also pauses before each repeat. Ratis would send up to 1,000 per second for the whole transfer.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
+        if (configurationNanos != 0) {
+            // Pause only after building the request, because this node may no longer lead the current term afterwards.
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, getHeartbeatWaitTimeMs())));
+        }
         long now = System.nanoTime();
         boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
         // Never omit the configuration for a new (bootstrapping) follower, which needs it to identify the leader.
@@ -122,6 +136,11 @@ final class RetryingAppender extends GrpcLogAppender {
         chunks.rewindToPartialEntry();
         long committed = getRaftLog().getLastCommittedIndex();
         boolean isAppending = hasPendingDataRequests();
+        if (isHeartbeat && isAppending && getHeartbeatWaitTimeMs() > 0) {
+            // At the limit of outstanding appends, Ratis sends a heartbeat instead of the waiting entries, and another
+            // after each reply. That would load a follower with up to 1,000 requests per second just when it is slow.
+            return null;
+        }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
         if (request != null && (request.getEntriesCount() > 0 || !isAppending)) {
             commitSent = committed;
@@ -171,6 +190,10 @@ final class RetryingAppender extends GrpcLogAppender {
     }
 
     private boolean hasWork() {
+        if (isUnresponsive()) {
+            // Otherwise each new entry would cause an attempt to connect to a node that is down.
+            return getHeartbeatWaitTimeMs() <= 0;
+        }
         try {
             return chunks.isInProgress()
                     || super.shouldSendAppendEntries()

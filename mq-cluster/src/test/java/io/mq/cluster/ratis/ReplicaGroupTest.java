@@ -325,7 +325,7 @@ class ReplicaGroupTest {
 
     /** If the leader kept sending, it would reread the entries from its log for as long as the follower is down. */
     @Test
-    void leaderSendsNoEntriesToUnresponsiveFollower() throws InterruptedException {
+    void leaderSendsOnlyPeriodicHeartbeatsToUnresponsiveFollower() throws InterruptedException {
         Replica leader = group.leader();
         Replica gone = group.othersThan(leader).get(0);
         int before = SendFailures.countOfEntriesSent(leader.id(), gone.id());
@@ -337,6 +337,8 @@ class ReplicaGroupTest {
         TimeUnit.MILLISECONDS.sleep(SILENT_MILLIS);
         int sent = SendFailures.countOfEntriesSent(leader.id(), gone.id());
         assertThat(sent).isGreaterThan(before);
+        assertThat(SendFailures.heartbeatsPerSecond(leader.id(), gone.id(), () -> submit(leader, "load")))
+                .isLessThan(10);
         submit(leader, "not sent");
         TimeUnit.MILLISECONDS.sleep(SILENT_MILLIS);
         assertThat(SendFailures.countOfEntriesSent(leader.id(), gone.id())).isEqualTo(sent);
@@ -379,6 +381,19 @@ class ReplicaGroupTest {
         Replica next = group.leaderOf(group.othersThan(failing));
         submit(next, "after");
         assertThat(next.machine().applied()).startsWith("before").endsWith("after");
+    }
+
+    @Test
+    void slowFollowerGetsNoExtraHeartbeatsAndCatchesUp() {
+        Replica leader = group.leader();
+        Replica slow = group.othersThan(leader).get(0);
+        slow.gate().shut();
+        double heartbeats = SendFailures.heartbeatsPerSecond(leader.id(), slow.id(), () -> submit(leader, "load"));
+        submit(leader, "last");
+        slow.gate().open();
+
+        assertThat(heartbeats).isLessThan(10);
+        group.awaitAgreement("last");
     }
 
     @Test

@@ -85,6 +85,13 @@ class SnapshotInstallationTest {
     }
 
     @Test
+    void leaderPausesBetweenRequestsDuringInstallation() {
+        // A heartbeat follows each request to install the snapshot.
+        assertThat(SendFailures.heartbeatsPerSecond(group.leader().id(), behind.id(), () -> {}))
+                .isLessThan(50);
+    }
+
+    @Test
     void followerCatchesUpDespiteCheckpointDuringInstallation() {
         behind.journal().release(checkpoint);
         await().pollDelay(A_WHILE).until(() -> fetched.complete(checkpoint));
