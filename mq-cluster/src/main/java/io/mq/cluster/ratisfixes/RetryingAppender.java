@@ -42,11 +42,7 @@ final class RetryingAppender extends GrpcLogAppender {
     /** A follower that has replied within this time counts as responsive. */
     private static final long RESPONSIVE_MILLIS = 500;
 
-    /**
-     * A follower that has not replied for this long (several heartbeat intervals) counts as unresponsive. It is sent
-     * heartbeats but no entries.
-     */
-    private static final long UNRESPONSIVE_MILLIS = 2_000;
+    private static final long UNRESPONSIVE_MILLIS_MIN = 2_000;
 
     private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -168,7 +164,15 @@ final class RetryingAppender extends GrpcLogAppender {
     }
 
     private boolean isUnresponsive() {
-        return answeredMillisAgo() > UNRESPONSIVE_MILLIS;
+        return isUnresponsive(answeredMillisAgo(), getServer().properties().minRpcTimeoutMs());
+    }
+
+    /**
+     * Returns whether a follower has been silent for so long that it is sent heartbeats but no entries. A healthy
+     * follower of an idle leader is silent for one heartbeat interval, which is half the election timeout.
+     */
+    static boolean isUnresponsive(long silentMillis, long electionTimeoutMillis) {
+        return silentMillis > Math.max(UNRESPONSIVE_MILLIS_MIN, electionTimeoutMillis);
     }
 
     private long answeredMillisAgo() {
