@@ -40,9 +40,8 @@ public final class SocketAddresses {
          * @throws IOException if the address cannot be bound
          */
         public void requireFree() throws IOException {
-            // Bind without listening. A child process that another thread starts inherits the socket for a moment, and
-            // a
-            // listening socket would keep the port in use until then.
+            // Bind without listening. A child process that another thread starts inherits the socket for a moment,
+            // and a listening socket would keep the port in use until then.
             try (Socket socket = new Socket()) {
                 socket.setReuseAddress(true);
                 socket.bind(toSocketAddress());

@@ -56,9 +56,7 @@ public record ServerOptions(
     public static final List<String> QUICK_START = Stream.concat(
                     QUICK_COMPILER.stream(),
                     Stream.of(
-                            // Enlarge the JVM's symbol table, because the default is far too small for the classes that
-                            // the server
-                            // loads.
+                            // Enlarge the JVM's symbol table, whose default is far too small for the server.
                             "-XX:+UnlockExperimentalVMOptions",
                             "-XX:SymbolTableSize=1048576",
                             "-XX:InitialHeapSize=192m",
