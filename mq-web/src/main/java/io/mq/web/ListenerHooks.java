@@ -58,6 +58,7 @@ final class ListenerHooks implements HttpMXBean {
                 (Transport) invokeOnListener("getTransport"),
                 memory,
                 configuration,
+                tls,
                 authenticator::authenticateEarly,
                 leaderWait::await,
                 shortcut);

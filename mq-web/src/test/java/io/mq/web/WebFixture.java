@@ -26,6 +26,7 @@ import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.SendBufferProbe;
+import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.resource.ReadBarrier;
 import io.mq.web.resource.Responder;
 import io.mq.web.transport.ExchangeFilter;
@@ -73,6 +74,7 @@ public final class WebFixture implements AutoCloseable {
     /** Called on a worker thread with the request path, before each response is written. */
     volatile Consumer<String> beforeResponse = path -> {};
 
+    private final NodeTls tls;
     private final Broker broker;
     private final ExchangeFilter exchanges;
     private final LeaderWait leaderWait;
@@ -108,6 +110,7 @@ public final class WebFixture implements AutoCloseable {
         settings.putAll(more);
         Configuration configuration =
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+        tls = NodeTls.from(configuration, Optional.empty());
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
         broker = Broker.open(
                 BrokerConfig.from(configuration, heapBytes),
@@ -168,6 +171,7 @@ public final class WebFixture implements AutoCloseable {
                 listener.getTransport(),
                 broker.memory(),
                 configuration,
+                tls,
                 authenticator::authenticateEarly,
                 leaderWait::await,
                 new PublishShortcut(broker.router(), authenticator));
@@ -254,6 +258,16 @@ public final class WebFixture implements AutoCloseable {
     CompletableFuture<Boolean> loseQuorum() {
         quorum = new CompletableFuture<>();
         return quorum;
+    }
+
+    void installTls() {
+        TlsFilter.install(listener.getTransport(), tls.server().orElseThrow());
+    }
+
+    /** Lets the next request miss the exchange filter, as on an HTTP/2 connection that was opened during the boot. */
+    void bypassExchangeFilterOnce() {
+        exchanges.close();
+        listener.getHttpServerFilter().getMonitoringConfig().addProbes(exchanges.adoptingOlderConnections());
     }
 
     public LeaderWait leaderWait() {

@@ -7,6 +7,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryBudget;
+import io.mq.core.tls.NodeTls;
 import io.mq.web.request.Field;
 import io.mq.web.request.OtherApplications;
 import java.io.IOException;
@@ -48,6 +49,7 @@ import org.glassfish.grizzly.http.util.HttpStatus;
 import org.glassfish.grizzly.memory.Buffers;
 import org.glassfish.grizzly.memory.CompositeBuffer;
 import org.glassfish.grizzly.memory.MemoryManager;
+import org.glassfish.grizzly.ssl.SSLUtils;
 
 /**
  * A Grizzly filter that keeps slow clients from blocking the servlet container's threads. It sits between the HTTP
@@ -97,6 +99,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private final SignIn signIn;
     private final Delay delay;
     private final Shortcut shortcut;
+    private final boolean requiresTls;
     private final long bodyBytesMax;
     private final ScheduledExecutorService timer;
 
@@ -106,6 +109,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             Transport transport,
             MemoryBudget memory,
             Configuration configuration,
+            NodeTls tls,
             SignIn signIn,
             Delay delay,
             Shortcut shortcut) {
@@ -115,6 +119,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         this.signIn = signIn;
         this.delay = delay;
         this.shortcut = shortcut;
+        this.requiresTls =
+                tls.server().filter(server -> !server.acceptsPlaintext()).isPresent();
         this.bodyBytesMax = Upload.bytesMax(configuration);
         this.timer = HttpThreads.everyTick(this::check);
     }
@@ -127,10 +133,11 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             Transport transport,
             MemoryBudget memory,
             Configuration configuration,
+            NodeTls tls,
             SignIn signIn,
             Delay delay,
             Shortcut shortcut) {
-        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, signIn, delay, shortcut);
+        ExchangeFilter filter = new ExchangeFilter(transport, memory, configuration, tls, signIn, delay, shortcut);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
         return filter;
@@ -150,7 +157,8 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             @SuppressWarnings("rawtypes") // Grizzly's probes take raw connections.
             public void onRequestReceiveEvent(HttpServerFilter server, Connection connection, Request request) {
                 HttpRequestPacket packet = request.getRequest();
-                if (exchangeOf(packet) != null || OtherApplications.serve(packet.getRequestURI())) {
+                boolean lacksTls = lacksRequiredTls(connection);
+                if (exchangeOf(packet) != null || (!lacksTls && OtherApplications.serve(packet.getRequestURI()))) {
                     return;
                 }
                 FilterChain chain = request.getContext().getFilterChain();
@@ -162,13 +170,25 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 }
                 Exchange exchange = exchanges.begin(GrizzlyChannel.of(packet));
                 packet.setAttribute(Exchange.ATTRIBUTE, exchange);
-                if (!request.getInputBuffer().isFinished()) {
+                if (lacksTls || !request.getInputBuffer().isFinished()) {
                     exchange.refuse(
                             BrokerException.of(Reason.BROKER_BUSY, "this node has just started; send the request again")
                                     .retryAfter(Duration.ZERO));
                 }
+                if (lacksTls) {
+                    // A probe cannot stop a request, so only the refusal above keeps it from taking effect.
+                    connection.terminateSilently();
+                }
             }
         };
+    }
+
+    /**
+     * Detects a connection that was opened during the boot, and therefore bypasses the TLS filter. That filter explains
+     * the refusal when the client reconnects.
+     */
+    private boolean lacksRequiredTls(Connection<?> connection) {
+        return requiresTls && SSLUtils.getSSLEngine(connection) == null;
     }
 
     /** Disconnects stalled clients. Called once per {@link StallDetector#TICK}. */
@@ -216,6 +236,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         }
         if (!filters.getConnection().isOpen()) {
             // The connection is closed, so drop any pipelined requests that are left in the read buffer.
+            return filters.getStopAction();
+        }
+        if (lacksRequiredTls(filters.getConnection())) {
+            filters.getConnection().terminateSilently();
             return filters.getStopAction();
         }
         boolean isPipelined = connections.parsed(filters.getConnection()) == 0;
