@@ -2,10 +2,14 @@ package io.mq.web.request;
 
 import io.mq.core.error.BrokerException;
 import jakarta.ws.rs.core.MediaType;
+import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /** Decodes the bytes of a JSON body. */
@@ -17,16 +21,25 @@ final class BodyText {
 
     /** @throws BrokerException if the bytes are invalid in their charset; they are never replaced silently */
     static String decode(byte[] body, MediaType type) {
+        String text = new String(body, validCharset(body, type));
+        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    }
+
+    /** Like {@link #decode}, but never holds the whole text, and keeps a byte order mark. */
+    static Reader reader(byte[] body, MediaType type) {
+        return new InputStreamReader(new ByteArrayInputStream(body), validCharset(body, type));
+    }
+
+    private static Charset validCharset(byte[] body, MediaType type) {
         Charset charset = charset(body, type);
+        CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer bytes = ByteBuffer.wrap(body);
-        try {
-            String text = charset.newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(bytes)
-                    .toString();
-            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
+        CharBuffer discarded = CharBuffer.allocate(256);
+        CoderResult result;
+        do {
+            result = decoder.decode(bytes, discarded.clear(), true);
+        } while (result.isOverflow());
+        if (result.isError()) {
             long line = new String(body, 0, bytes.position(), charset)
                             .chars()
                             .filter(c -> c == '\n')
@@ -37,6 +50,7 @@ final class BodyText {
                     "is not valid %s at byte %d, in line %d; send UTF-8, or name its charset in Content-Type"
                             .formatted(charset, bytes.position(), line));
         }
+        return charset;
     }
 
     /**

@@ -3,6 +3,9 @@ package io.mq.web.request;
 import io.mq.core.error.BrokerException;
 import jakarta.json.JsonException;
 import jakarta.ws.rs.core.MediaType;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -10,14 +13,20 @@ import java.util.function.Consumer;
 /**
  * Splits a body into JSON objects. It relies on braces instead of line ends, because {@code jq} indents its output and
  * {@code curl -d} removes line ends. The objects may also be in arrays.
+ *
+ * <p>The body is decoded piece by piece, because the memory charged for a request does not cover its whole text.
  */
 public final class JsonLines {
 
-    private final String text;
+    private static final int QUOTED_CHARS = 30;
+
+    private final Reader text;
+    private final char[] piece = new char[4096];
+    private int limit;
     private int position;
     private int line = 1;
 
-    private JsonLines(String text) {
+    private JsonLines(Reader text) {
         this.text = text;
     }
 
@@ -27,20 +36,20 @@ public final class JsonLines {
      * @throws BrokerException if an object is invalid or the action rejects it; the error names the line where it starts
      */
     public static <T extends Record> void forEach(byte[] body, MediaType mediaType, Class<T> type, Consumer<T> action) {
-        new JsonLines(BodyText.decode(body, mediaType)).split(object -> action.accept(JsonBody.parse(type, object)));
+        new JsonLines(BodyText.reader(body, mediaType)).split(object -> action.accept(JsonBody.parse(type, object)));
     }
 
     private void split(Consumer<String> action) {
         boolean isInArray = false;
         int count = 0;
-        while (position < text.length()) {
+        while (hasNext()) {
             char c = next();
             if (c == '{') {
                 read(++count, action);
             } else if (c == (isInArray ? ']' : '[')) {
                 isInArray = !isInArray;
             } else if (!isSeparator(c)) {
-                String found = text.substring(position - 1).lines().findFirst().orElseThrow();
+                String found = c + restOfLine();
                 throw at(
                         line,
                         count + 1,
@@ -77,30 +86,59 @@ public final class JsonLines {
 
     /** Returns the object whose opening brace was just read, or the rest of the text if it is never closed. */
     private String restOfObject() {
-        int start = position - 1;
+        StringBuilder object = new StringBuilder("{");
         int depth = 1;
-        while (depth > 0 && position < text.length()) {
-            switch (next()) {
-                case '"' -> skipString();
+        while (depth > 0 && hasNext()) {
+            char c = next();
+            object.append(c);
+            switch (c) {
+                case '"' -> copyRestOfString(object);
                 case '{' -> depth++;
                 case '}' -> depth--;
                 default -> {}
             }
         }
-        return text.substring(start, position);
+        return object.toString();
     }
 
-    private void skipString() {
-        int end = position;
-        while (end < text.length() && text.charAt(end) != '"') {
-            end += text.charAt(end) == '\\' ? 2 : 1;
+    private void copyRestOfString(StringBuilder target) {
+        boolean isEscaped = false;
+        boolean isClosed = false;
+        while (!isClosed && hasNext()) {
+            int start = position;
+            while (!isClosed && position < limit) {
+                char c = piece[position++];
+                isClosed = c == '"' && !isEscaped;
+                isEscaped = c == '\\' && !isEscaped;
+            }
+            target.append(piece, start, position - start);
         }
-        position = Math.min(end + 1, text.length());
+    }
+
+    /** Returns enough of the current line to quote it in an error. */
+    private String restOfLine() {
+        StringBuilder rest = new StringBuilder();
+        while (rest.length() < QUOTED_CHARS && hasNext() && piece[position] != '\n' && piece[position] != '\r') {
+            rest.append(next());
+        }
+        return rest.toString();
+    }
+
+    private boolean hasNext() {
+        if (position == limit) {
+            position = 0;
+            try {
+                limit = text.read(piece);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return position < limit;
     }
 
     private char next() {
-        char c = text.charAt(position++);
-        if (c == '\n' || (c == '\r' && !text.startsWith("\n", position))) {
+        char c = piece[position++];
+        if (c == '\n' || (c == '\r' && !(hasNext() && piece[position] == '\n'))) {
             line++;
         }
         return c;

@@ -102,6 +102,13 @@ class BatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void escapesAndLineEndsMaySpanDecodedPieces() {
+        // The line's length is odd, so each of its characters ends a piece at some point.
+        assertThat(batch(400, "?encoding=utf8", "{'key':'\\'}\\\\'}\r\n".repeat(5000) + "end"))
+                .contains("line 5001: ");
+    }
+
+    @Test
     void requestsAreBounded() {
         assertThat(batch(413, "", "{'key':''}\n".repeat(100_001))).contains("line 100001: ");
         assertThat(batch(

@@ -14,6 +14,7 @@ import io.mq.core.state.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -33,6 +34,12 @@ public final class BulkPublish {
     /** Limits how long one request occupies a thread, and the size of the error after a partial failure. */
     public static final int MESSAGES_MAX = 100_000;
 
+    /**
+     * Limits a batch of several messages. Consumers receive a batch whole, so it must fit, with the rest of the
+     * response, in the 4 MiB that gRPC clients accept by default.
+     */
+    private static final int BATCH_BYTES_MAX = 3 << 20;
+
     /** The messages that one partition has stored. */
     public record Stored(Published first, int count) {}
 
@@ -45,7 +52,7 @@ public final class BulkPublish {
     /** The messages without a key share a partition, so that they stay in order and are stored atomically. */
     private final int keylessPartition;
 
-    private final Map<Integer, BatchBuilder> batches = new TreeMap<>();
+    private final NavigableMap<Integer, BatchBuilder> batches = new TreeMap<>();
     private final IntStream.Builder partitionOfEach = IntStream.builder();
     private int count;
 
@@ -54,7 +61,7 @@ public final class BulkPublish {
         this.appender = appender;
         this.partitioner = partitioner;
         this.topic = topic;
-        this.batchBytesMax = batchBytesMax;
+        this.batchBytesMax = Math.min(batchBytesMax, BATCH_BYTES_MAX);
         this.keylessPartition = partitioner.choose(Optional.empty(), topic.partitions());
     }
 
@@ -67,11 +74,11 @@ public final class BulkPublish {
         int partition = partition(wanted, record);
         // Start small, because each of thousands of partitions may get one tiny message.
         BatchBuilder batch = batches.computeIfAbsent(partition, absent -> new BatchBuilder(Compression.NONE, 0));
-        batch.add(record);
-        if (batch.count() > 1 && batch.sizeInBytes() > batchBytesMax) {
+        if (batch.count() > 0 && batch.sizeInBytes() + BatchBuilder.sizeOf(record) > batchBytesMax) {
             throw tooLarge(
                     "a request may have at most %d bytes for one partition".formatted(batchBytesMax), batchBytesMax);
         }
+        batch.add(record);
         partitionOfEach.add(partition);
         count++;
     }
@@ -106,12 +113,15 @@ public final class BulkPublish {
         appender.requireAvailable(durability);
         Map<Integer, BrokerException> failures = new ConcurrentHashMap<>();
         List<CompletableFuture<Stored>> appends = new ArrayList<>();
-        batches.forEach((partition, batch) ->
-                appends.add(append(partition, batch.build(), due).exceptionally(failure -> {
-                    failures.put(partition, Failures.toBrokerException(failure, "the messages cannot be stored"));
-                    return null;
-                })));
-        batches.clear();
+        // Building copies the messages, so drop each builder before building the next batch.
+        while (!batches.isEmpty()) {
+            int partition = batches.firstKey();
+            appends.add(append(partition, batches.remove(partition).build(), due)
+                    .exceptionally(failure -> {
+                        failures.put(partition, Failures.toBrokerException(failure, "the messages cannot be stored"));
+                        return null;
+                    }));
+        }
         return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
                 .thenApplyAsync(
                         done -> {
