@@ -87,6 +87,8 @@
     <protoc.version>4.31.1</protoc.version>
     <!-- The newest version that has a Linux executable on Maven Central. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
+    <!-- A directory in target that each build empties before it copies libraries there. -->
+    <fresh.libraries>none</fresh.libraries>
   </properties>
 
   <dependencyManagement>
@@ -486,6 +488,27 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fresh-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/${fresh.libraries}</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
@@ -579,6 +602,7 @@
         <enforcer.skip>true</enforcer.skip>
         <protobuf.skip>true</protobuf.skip>
         <codegen.skip>true</codegen.skip>
+        <maven.clean.skip>true</maven.clean.skip>
         <maven.war.skip>true</maven.war.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <japicmp.skip>true</japicmp.skip>

@@ -17,6 +17,8 @@
   <properties>
     <netty.version>4.1.137.Final</netty.version>
     <enforcer.skip>true</enforcer.skip>
+    <!-- The broker loads every jar in this directory, so old versions must not remain. -->
+    <fresh.libraries>lib</fresh.libraries>
   </properties>
 
   <dependencies>

@@ -13,6 +13,11 @@
   <name>mq-ear</name>
   <description>The enterprise archive (EAR) that the server deploys.</description>
 
+  <properties>
+    <!-- The EAR plugin keeps a library's old version if the new one was downloaded before the last build. -->
+    <fresh.libraries>mq/lib</fresh.libraries>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
