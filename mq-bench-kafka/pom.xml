@@ -53,7 +53,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <outputDirectory>${project.build.directory}/lib/${kafka.version}</outputDirectory>
             </configuration>
           </execution>
         </executions>
