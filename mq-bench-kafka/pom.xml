@@ -13,6 +13,11 @@
   <name>mq-bench-kafka</name>
   <description>Collects the jars of the Kafka broker that mq is compared with. Only the Kafka processes load them.</description>
 
+  <properties>
+    <!-- The broker loads every jar in this directory, so old versions must not remain. -->
+    <fresh.libraries>lib</fresh.libraries>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- The logging binding that Kafka ships needs SLF4J 1.7. -->
