@@ -262,6 +262,7 @@ class OpenApiIT {
         call(200, "POST", "/api/v1/groups/q/purge", JSON, "{\"dryRun\":true}");
         call(200, "POST", t + "/trim", JSON, "{\"partition\":0,\"beforeOffset\":1}");
         call(200, "POST", t + "/purge", JSON, "{}");
+        call(201, "POST", t + "/messages/batch?encoding=utf8", "application/x-ndjson", "{\"payload\":\"Hi\"}\n");
         call(409, "POST", t + "/shred");
         call(204, "DELETE", t);
 
