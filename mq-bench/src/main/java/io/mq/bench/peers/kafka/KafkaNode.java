@@ -4,15 +4,12 @@ import io.mq.bench.peers.broker.BrokerProcess;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.testkit.process.Ports;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
@@ -39,20 +36,8 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
     /** An arbitrary cluster ID. Kafka requires 16 bytes in base64. */
     private static final String CLUSTER_ID = "bXEtYmVuY2gtcGVlcnMtMQ";
 
-    /** Returns the version of the client library, which the build also uses for the broker. */
-    static String version() {
-        Properties properties = new Properties();
-        try (InputStream in = KafkaNode.class.getResourceAsStream("/kafka/kafka-version.properties")) {
-            properties.load(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return properties.getProperty("version");
-    }
-
-    /** Each version has its own directory, so that jars left by an earlier build stay off the class path. */
     static Path libraries() {
-        return Path.of(System.getProperty(LIBRARIES_PROPERTY, "mq-bench-kafka/target/lib"), version())
+        return Path.of(System.getProperty(LIBRARIES_PROPERTY, "mq-bench-kafka/target/lib"))
                 .toAbsolutePath();
     }
 

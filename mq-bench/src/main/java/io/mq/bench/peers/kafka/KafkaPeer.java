@@ -7,12 +7,14 @@ import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -54,8 +56,12 @@ public final class KafkaPeer implements Peer {
     }
 
     @Override
-    public String version() {
-        return KafkaNode.version();
+    public String version() throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = KafkaPeer.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+            properties.load(in);
+        }
+        return properties.getProperty("version");
     }
 
     @Override
