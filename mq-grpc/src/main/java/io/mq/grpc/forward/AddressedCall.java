@@ -90,8 +90,11 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
     }
 
     private void routeAndStart(RequestAddress address, InputStream first) {
-        call = forwarding.start(method, caller, headers, broker.router().route(address.operation()), first);
-        if (isHalfClosed) {
+        // A half-close that arrives during the start reaches the call directly.
+        boolean wasHalfClosed = isHalfClosed;
+        forwarding.start(
+                method, caller, headers, broker.router().route(address.operation()), first, created -> call = created);
+        if (wasHalfClosed) {
             call.onHalfClose();
         }
     }

@@ -38,6 +38,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Forwards calls to the leader of the relevant shard, message by message and without parsing them. While no leader is
@@ -150,11 +151,11 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
      * Returns a variant of the method that forwards each call to the leader of the shard that stores the topic catalog.
      */
     ServerMethodDefinition<?, ?> of(ServerMethodDefinition<?, ?> method) {
-        return raw(method, (call, headers) -> start(method, call, headers, broker.leadership(), null));
+        return raw(method, (call, headers) -> start(method, call, headers, broker.leadership(), null, created -> {}));
     }
 
     /** Returns a variant of the method that routes each call by its first request. */
-    ServerMethodDefinition<?, ?> addressed(ServerMethodDefinition<?, ?> method) {
+    public ServerMethodDefinition<?, ?> addressed(ServerMethodDefinition<?, ?> method) {
         return raw(method, (call, headers) -> {
             AddressedCall addressed = new AddressedCall(method, call, headers, this, broker, loops.current());
             addressed.begin();
@@ -173,15 +174,18 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
      *
      * @param first the caller's first request as a {@linkplain RawBytes#buffered buffered} message, or null if none has
      *     been read
+     * @param onCreated receives the call before it starts, because gRPC may deliver requests during the start
      */
     ForwardedCall start(
             ServerMethodDefinition<?, ?> method,
             ServerCall<InputStream, InputStream> caller,
             Metadata headers,
             Leadership leadership,
-            InputStream first) {
+            InputStream first,
+            Consumer<ForwardedCall> onCreated) {
         LeaderConnection connection = caller.getAttributes().get(CONNECTIONS).to(leadership);
         ForwardedCall call = new ForwardedCall(method, caller, headers, auth.currentSession(), this, connection, first);
+        onCreated.accept(call);
         String from = headers.get(CallOrigin.FORWARDED_BY);
         if (from != null && !leadership.isLeading()) {
             call.endNow(StatusMapping.toException(BrokerException.notLeading(
