@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PublishShortcutTest {
 
@@ -89,14 +91,16 @@ class PublishShortcutTest {
         }
     }
 
-    @Test
-    void pipelinedRequestsAreAnsweredInOrderAndReleaseTheirMemory() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n", "Content-Length: 1\r\n\r\nx"})
+    void pipelinedRequestsAreAnsweredInOrderAndReleaseTheirMemory(String body) throws IOException {
         start("off");
-        String request = "POST " + MESSAGES
-                + " HTTP/1.1\r\nHost: mq\r\n%s\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n";
-        String three = request.formatted("Accept: */*").repeat(2) + request.formatted(DETOUR);
+        String request = "POST " + MESSAGES + " HTTP/1.1\r\nHost: mq\r\n%s\r\n" + body;
+        String three =
+                request.formatted(DETOUR) + request.formatted("Accept: */*").repeat(2);
         try (Socket client = new Socket()) {
             client.connect(node.address());
+            client.setSoTimeout(60_000);
             client.getOutputStream().write((three.repeat(20) + request.formatted("Connection: close")).getBytes(UTF_8));
 
             String responses = new String(client.getInputStream().readAllBytes(), UTF_8);

@@ -55,6 +55,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.glassfish.grizzly.http.server.HttpServer;
 import org.glassfish.grizzly.http.server.NetworkListener;
+import org.glassfish.grizzly.memory.Buffers;
+import org.glassfish.grizzly.memory.HeapBuffer;
+import org.glassfish.grizzly.memory.HeapMemoryManager;
 import org.glassfish.grizzly.servlet.FilterRegistration;
 import org.glassfish.grizzly.servlet.ServletRegistration;
 import org.glassfish.grizzly.servlet.WebappContext;
@@ -158,6 +161,13 @@ public final class WebFixture implements AutoCloseable {
         listener.setMaxHttpHeaderSize(1 << 18);
         listener.getTransport().setIOStrategy(WorkerThreadIOStrategy.getInstance());
         listener.getTransport().setWorkerThreadPool(workers);
+        // Payara reuses released buffers. Erasing them makes every use after the release fail.
+        listener.getTransport().setMemoryManager(new HeapMemoryManager() {
+            @Override
+            public void release(HeapBuffer buffer) {
+                Buffers.fill(buffer.clear(), (byte) 0);
+            }
+        });
         server.addListener(listener);
         // HttpServerListener installs these probes in production.
         server.getServerConfiguration()

@@ -268,9 +268,27 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 return suspend(filters, admitted, filters::resume);
             }
         }
-        return request.getAttribute(UPLOAD) instanceof Upload upload
-                ? collect(filters, content, exchange, upload)
-                : serve(filters, exchange);
+        if (request.getAttribute(UPLOAD) instanceof Upload upload) {
+            return collect(filters, content, exchange, upload);
+        }
+        detachFromReadBuffer(filters, content, request);
+        return serve(filters, exchange);
+    }
+
+    /**
+     * Copies the end of an HTTP/1 body that has a Content-Length. Grizzly leaves the next pipelined requests in the same
+     * buffer, and yet the container releases all of that buffer. Other connections would then overwrite those requests.
+     */
+    private static void detachFromReadBuffer(
+            FilterChainContext filters, HttpContent content, HttpRequestPacket request) {
+        if (content.isLast()
+                && request.getContentLength() > 0
+                && !HttpContent.isBroken(content)
+                && !Connections.isHttp2(filters.getConnection(), request)) {
+            byte[] copy = new byte[content.getContent().remaining()];
+            content.getContent().get(copy);
+            filters.setMessage(HttpContent.create(request, true, Buffers.wrap(filters.getMemoryManager(), copy)));
+        }
     }
 
     /** Passes a request to the shortcut, or else to the container. The exchange is null for other applications. */
