@@ -1,6 +1,7 @@
 package io.mq.bench.groups;
 
 import io.mq.bench.delivery.PrefilledTopic;
+import io.mq.bench.process.CpuTime;
 import io.mq.bench.server.Directories;
 import io.mq.bench.server.MetricsPage;
 import io.mq.client.MqClient;
@@ -142,10 +143,7 @@ final class DeliveringCluster implements Closeable {
             total.add(new Work(
                     (long) page.sum("mq_topic_delivered_messages_total", "").orElse(0),
                     (long) page.sum("mq_topic_delivered_bytes_total", "").orElse(0),
-                    ProcessHandle.of(node.pid())
-                            .flatMap(process -> process.info().totalCpuDuration())
-                            .map(Duration::toNanos)
-                            .orElse(0L)));
+                    new CpuTime(List.of(node.pid())).nanos()));
         }
         return total;
     }
