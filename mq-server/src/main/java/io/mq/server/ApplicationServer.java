@@ -130,6 +130,9 @@ final class ApplicationServer {
                 HTTP + "header-buffer-length-bytes=" + HTTP_HEAD_BYTES_MAX,
                 // Raise the HTTP/2 header limit, because the default of 4 KiB is too small for a JWT with many groups.
                 HTTP + "http2-max-header-list-size-in-bytes=" + HTTP_HEAD_BYTES_MAX,
+                // Despite its name, this limits the requests per connection. With the default of 250, a busy publisher
+                // would repeat its TLS handshake many times a second.
+                HTTP + "max-connections=-1",
                 // Make the HTTP pool's queue unbounded. Responses are completed on this pool, so it must never reject a
                 // task. The application itself limits the number of requests.
                 CONFIG + "thread-pools.thread-pool.http-thread-pool.max-queue-size=" + Integer.MAX_VALUE,

@@ -227,6 +227,22 @@ class RestIT {
     }
 
     @Test
+    void oneConnectionServesMoreRequestsThanPayarasDefaultAllows() throws Exception {
+        create("keep-alive", 1);
+        URI url = URI.create(server.httpUrl());
+        String head = "POST /api/v1/topics/keep-alive/messages HTTP/1.1\r\nHost: mq\r\nContent-Length: 1\r\n";
+        String requests = (head + "\r\nx").repeat(299) + head + "Connection: close\r\n\r\nx";
+
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+            socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.US_ASCII)
+                    .contains("\"offset\":299,");
+        }
+    }
+
+    @Test
     void rejectsOversizedMessageAndRequestBody() throws Exception {
         create("large", 1);
 

@@ -20,7 +20,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The main class of the child JVM that runs the clients for one broker. For each input line, such as {@code measure publish-100B}, it runs one turn and prints the {@link Sample}.
+ * The main class of the child JVM that runs the clients for one broker. For each input line, such as
+ * {@code measure publish-100B}, it runs one turn and prints the {@link Sample}.
  */
 @Command(name = "peer-load")
 final class PeerLoadCommand implements Callable<Integer> {

@@ -19,7 +19,8 @@ import java.util.function.LongSupplier;
  * <ol>
  * <li>In each cold round, each broker starts with an empty directory and runs all workloads at once.
  * <li>The brokers of the last cold round keep running, and warm up.
- * <li>In each warm round, the brokers take turns at each workload. The two sides of a ratio are thus measured within seconds, under nearly the same background load.
+ * <li>In each warm round, the brokers take turns at each workload. The two sides of a ratio are thus measured within
+ *     seconds, under nearly the same background load.
  * </ol>
  */
 final class PeersRun {

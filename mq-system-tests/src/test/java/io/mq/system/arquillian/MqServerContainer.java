@@ -22,7 +22,11 @@ import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.descriptor.api.Descriptor;
 
-/** An Arquillian container that runs each deployed archive in a separate {@code mq-server.jar} process, unless a test has routed it to a stock server. One class does both, because Arquillian allows only one container adapter on the class path. */
+/**
+ * An Arquillian container that runs each deployed archive in a separate {@code mq-server.jar} process, unless a test
+ * has routed it to a stock server. One class does both, because Arquillian allows only one container adapter on the
+ * class path.
+ */
 public final class MqServerContainer implements DeployableContainer<MqServerContainer.Configuration> {
 
     private static final String TEST_RUNNER = "ArquillianServletRunnerEE9";
