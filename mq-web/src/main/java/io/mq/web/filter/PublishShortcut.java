@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.glassfish.grizzly.Buffer;
+import java.util.function.Supplier;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.glassfish.grizzly.http.HttpResponsePacket;
 import org.glassfish.grizzly.http.util.HttpStatus;
@@ -44,13 +44,13 @@ public final class PublishShortcut implements Shortcut {
     }
 
     @Override
-    public Optional<CompletableFuture<Reply>> tryServe(HttpRequestPacket request, Buffer body, Executor workers) {
+    public Optional<CompletableFuture<Reply>> tryServe(
+            HttpRequestPacket request, Supplier<byte[]> body, Executor workers) {
         Optional<PlainPublish> plain = isClosed ? Optional.empty() : PlainPublish.find(request);
         if (plain.isEmpty() || !router.route(Operation.MESSAGES).isLeading()) {
             return Optional.empty();
         }
-        byte[] bytes = new byte[body.remaining()];
-        body.get(bytes);
+        byte[] bytes = body.get();
         return Optional.of(CompletableFuture.completedFuture(request)
                 .thenCompose(head -> authenticator.sessionOf(head, workers))
                 .thenCompose(session -> session.publish(plain.get().toRequest(bytes)))

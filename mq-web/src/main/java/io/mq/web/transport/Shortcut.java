@@ -3,7 +3,7 @@ package io.mq.web.transport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.glassfish.grizzly.Buffer;
+import java.util.function.Supplier;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.glassfish.grizzly.http.HttpResponsePacket;
 
@@ -20,7 +20,8 @@ public interface Shortcut {
     /**
      * Serves a request whose whole body has arrived. Runs on a worker thread, and must not block.
      *
+     * @param body consumes the body. Call it at most once, before returning, and only to serve the request.
      * @return empty to leave the request to the container. The future may complete on any thread, and never fails.
      */
-    Optional<CompletableFuture<Reply>> tryServe(HttpRequestPacket request, Buffer body, Executor workers);
+    Optional<CompletableFuture<Reply>> tryServe(HttpRequestPacket request, Supplier<byte[]> body, Executor workers);
 }

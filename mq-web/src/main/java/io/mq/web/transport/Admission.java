@@ -1,0 +1,140 @@
+package io.mq.web.transport;
+
+import io.mq.core.error.Failures;
+import io.mq.web.request.Field;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.glassfish.grizzly.filterchain.FilterChainContext;
+import org.glassfish.grizzly.http.HttpContent;
+import org.glassfish.grizzly.http.HttpRequestPacket;
+import org.glassfish.grizzly.http.HttpResponsePacket;
+import org.glassfish.grizzly.http.Method;
+import org.glassfish.grizzly.http.util.Header;
+import org.glassfish.grizzly.http.util.HttpStatus;
+
+/** Opens the {@link Exchange} for a request's head, and decides whether and when the body is read. */
+public final class Admission {
+
+    /** Checks the credentials of a request before it reaches the container. */
+    @FunctionalInterface
+    public interface SignIn {
+
+        /**
+         * Authenticates the caller. The returned future completes immediately or on the executor, and fails if the
+         * credentials are rejected.
+         */
+        CompletableFuture<Void> check(HttpRequestPacket request, Executor executor);
+    }
+
+    /** Delays a request before its body is read. */
+    @FunctionalInterface
+    public interface Delay {
+
+        /**
+         * Returns a future that completes when the request may proceed. It may complete on any thread, but must do so
+         * within a bounded time and never fail.
+         */
+        CompletableFuture<Void> await(HttpRequestPacket request);
+    }
+
+    private static final String BEARER = "Bearer ";
+
+    /** The request attribute that holds the {@link Upload} while a body is arriving. */
+    static final String UPLOAD = Upload.class.getName();
+
+    private final Exchanges exchanges;
+    private final Connections connections;
+    private final SignIn signIn;
+    private final Delay delay;
+    private final long bodyBytesMax;
+
+    Admission(Exchanges exchanges, Connections connections, SignIn signIn, Delay delay, long bodyBytesMax) {
+        this.exchanges = exchanges;
+        this.connections = connections;
+        this.signIn = signIn;
+        this.delay = delay;
+        this.bodyBytesMax = bodyBytesMax;
+    }
+
+    /** Returns null if no exchange was opened for the request. */
+    static Exchange exchangeOf(HttpRequestPacket request) {
+        return (Exchange) request.getAttribute(Exchange.ATTRIBUTE);
+    }
+
+    Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
+        Exchange exchange = exchanges.begin(GrizzlyChannel.of(request));
+        request.setAttribute(Exchange.ATTRIBUTE, exchange);
+        connections.refusal(filters.getConnection()).ifPresent(refusal -> {
+            exchange.refuse(refusal);
+            request.getResponse().setHeader(Header.Connection, "close");
+        });
+        if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
+            // There is no memory for the headers, so reject the request at once. Mark the content as broken, so that
+            // Grizzly closes the connection without waiting for the body.
+            request.setContentBroken(true);
+            request.getResponse().setHeader(Header.Connection, "close");
+        } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
+            // Do not collect the body of an Upgrade or CONNECT request. Grizzly treats the rest of the connection as
+            // the body, so it would never end.
+            if (request.isIgnoreContentModifiers()
+                    && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
+                exchange.refuse(Field.invalid("Upgrade", "is not supported together with a body; leave it out"));
+            }
+        } else if (first.isLast() && !HttpContent.isBroken(first)) {
+            // The whole body arrived in one read. It needs no size check, because one read is smaller than any body
+            // size limit.
+            exchange.requestMemory()
+                    .resize((long) Upload.COPIES * first.getContent().remaining());
+        } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
+            request.setAttribute(
+                    UPLOAD,
+                    new Upload(
+                            exchange,
+                            request.getContentLength(),
+                            bodyBytesMax,
+                            () -> signIn.check(request, exchange.executor())));
+        }
+        return exchange;
+    }
+
+    /** Returns a future that completes when the body may be read. It never fails. */
+    CompletableFuture<Void> admit(HttpRequestPacket request, Exchange exchange) {
+        CompletableFuture<Void> signedIn = signInByToken(request, exchange);
+        if (exchange.refusal().isPresent()) {
+            return signedIn;
+        }
+        CompletableFuture<Void> delayed = delay.await(request);
+        return delayed.isDone() ? signedIn : CompletableFuture.allOf(signedIn, delayed);
+    }
+
+    /**
+     * Checks a bearer token before the request enters the container, so that the check blocks no thread. After the
+     * token issuer rotates its keys, all requests with a JWT wait for the new keys and could otherwise occupy every
+     * worker thread.
+     */
+    private CompletableFuture<Void> signInByToken(HttpRequestPacket request, Exchange exchange) {
+        String authorization = request.getHeader(Header.Authorization);
+        if (authorization == null || !authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return signIn.check(request, exchange.executor()).exceptionally(failure -> {
+            exchange.refuse(Failures.toBrokerException(failure, "the token cannot be checked"));
+            return null;
+        });
+    }
+
+    /**
+     * Sends 100 Continue and returns true. If the Expect header is not 100-continue, sends nothing and returns false;
+     * Grizzly then rejects the request.
+     */
+    private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
+        if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {
+            return false;
+        }
+        HttpResponsePacket response = request.getResponse();
+        response.setStatus(HttpStatus.CONINTUE_100);
+        response.setAcknowledgement(true);
+        filters.write(response);
+        return true;
+    }
+}
