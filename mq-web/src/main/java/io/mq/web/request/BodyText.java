@@ -11,46 +11,63 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /** Decodes the bytes of a JSON body. */
 final class BodyText {
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final char REPLACEMENT = '\uFFFD';
+    private static final int PIECE_CHARS = 256;
 
     private BodyText() {}
 
     /** @throws BrokerException if the bytes are invalid in their charset; they are never replaced silently */
     static String decode(byte[] body, MediaType type) {
-        String text = new String(body, validCharset(body, type));
+        Charset charset = charset(body, type);
+        String text = new String(body, charset);
+        // The constructor replaces invalid bytes with this character, but the client may also have sent it.
+        if (text.indexOf(REPLACEMENT) >= 0) {
+            requireValid(body, charset);
+        }
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 
     /** Like {@link #decode}, but never holds the whole text, and keeps a byte order mark. */
     static Reader reader(byte[] body, MediaType type) {
-        return new InputStreamReader(new ByteArrayInputStream(body), validCharset(body, type));
+        Charset charset = charset(body, type);
+        // Check first, so that a wrong charset is reported instead of the syntax errors that it causes.
+        requireValid(body, charset);
+        return new InputStreamReader(new ByteArrayInputStream(body), charset);
     }
 
-    private static Charset validCharset(byte[] body, MediaType type) {
-        Charset charset = charset(body, type);
-        CharsetDecoder decoder = charset.newDecoder();
+    private static void requireValid(byte[] body, Charset charset) {
         ByteBuffer bytes = ByteBuffer.wrap(body);
-        CharBuffer discarded = CharBuffer.allocate(256);
+        if (scan(bytes, charset, piece -> {})) {
+            return;
+        }
+        LongAdder lineEnds = new LongAdder();
+        scan(
+                bytes.rewind(),
+                charset,
+                piece -> lineEnds.add(piece.chars().filter(c -> c == '\n').count()));
+        throw Field.invalid(
+                "body",
+                "is not valid %s at byte %d, in line %d; send UTF-8, or name its charset in Content-Type"
+                        .formatted(charset, bytes.position(), lineEnds.sum() + 1));
+    }
+
+    /** Decodes piece by piece. Stops at the first invalid byte, and then returns false. */
+    private static boolean scan(ByteBuffer bytes, Charset charset, Consumer<CharBuffer> action) {
+        CharsetDecoder decoder = charset.newDecoder();
+        CharBuffer piece = CharBuffer.allocate(PIECE_CHARS);
         CoderResult result;
         do {
-            result = decoder.decode(bytes, discarded.clear(), true);
+            result = decoder.decode(bytes, piece.clear(), true);
+            action.accept(piece.flip());
         } while (result.isOverflow());
-        if (result.isError()) {
-            long line = new String(body, 0, bytes.position(), charset)
-                            .chars()
-                            .filter(c -> c == '\n')
-                            .count()
-                    + 1;
-            throw Field.invalid(
-                    "body",
-                    "is not valid %s at byte %d, in line %d; send UTF-8, or name its charset in Content-Type"
-                            .formatted(charset, bytes.position(), line));
-        }
-        return charset;
+        return !result.isError();
     }
 
     /**
