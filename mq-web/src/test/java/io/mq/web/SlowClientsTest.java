@@ -221,6 +221,18 @@ class SlowClientsTest {
     }
 
     @Test
+    void clientThatSendsAHugeBodyBeforeReadingGets413() throws IOException {
+        Socket client = open(request("POST " + MESSAGES, 100 << 20, ""));
+        byte[] mebibyte = new byte[1 << 20];
+        for (int i = 0; i < 100; i++) {
+            client.getOutputStream().write(mebibyte);
+        }
+
+        assertThat(client.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 413");
+        assertThat(requests.used()).isZero();
+    }
+
+    @Test
     void largeHeadersOfOpenRequestsAreLimited() throws IOException {
         int headerBytes = 200_000;
         String head =

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,7 @@ public final class Exchange {
     private final StallDetector stalls = new StallDetector();
 
     private final CompletableFuture<Void> responding = new CompletableFuture<>();
+    private final AtomicInteger ticksSinceRefusal = new AtomicInteger();
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
     private volatile Thread avoidedWorker;
@@ -86,6 +88,10 @@ public final class Exchange {
 
     void refuse(BrokerException reason) {
         refusal = reason;
+    }
+
+    Duration timeSinceRefusal() {
+        return StallDetector.TICK.multipliedBy(ticksSinceRefusal.get());
     }
 
     HttpMemory.Charge requestMemory() {
@@ -224,6 +230,9 @@ public final class Exchange {
 
     /** Disconnects the client if it has stalled. Called once per {@link StallDetector#TICK}. */
     void check(boolean areRequestsContended, boolean areResponsesContended) {
+        if (refusal != null) {
+            ticksSinceRefusal.incrementAndGet();
+        }
         if (!channel.isOpen()) {
             close();
         } else if (isReceiving

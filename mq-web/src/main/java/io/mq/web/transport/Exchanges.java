@@ -6,6 +6,7 @@ import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,6 +30,12 @@ final class Exchanges {
      */
     private static final int HEAP_BYTES_PER_LONG_POLL = 384 << 10;
 
+    /** How long an upload may wait for memory. Many clients give up after 30 s, and would not see the error. */
+    private static final Duration UPLOAD_WAIT_MAX = Duration.ofSeconds(25);
+
+    /** Shorter than for uploads, because the leases of a response's messages run while it waits. */
+    private static final Duration RESPONSE_WAIT_MAX = Duration.ofSeconds(10);
+
     private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
     private final HttpMemory requests;
     private final HttpMemory responses;
@@ -40,8 +47,8 @@ final class Exchanges {
 
     /** @param openMax the limit on open requests. Long polls leave half of it to publishes, acks and health checks. */
     Exchanges(MemoryBudget memory, Executor workers, int openMax) {
-        this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS));
-        this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES));
+        this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS), UPLOAD_WAIT_MAX);
+        this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES), RESPONSE_WAIT_MAX);
         this.workers = workers;
         this.longPollsMax = (int) Math.min(memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL, openMax / 2);
         this.longPolls = new Semaphore(longPollsMax);
@@ -133,12 +140,14 @@ final class Exchanges {
     }
 
     /**
-     * Disconnects stalled clients, and releases the memory of closed connections. Called once per
+     * Disconnects stalled clients, ends long waits, and releases the memory of closed connections. Called once per
      * {@link StallDetector#TICK}.
      */
     void check() {
         boolean areRequestsContended = requests.isContended();
         boolean areResponsesContended = responses.isContended();
         open.forEach(exchange -> exchange.check(areRequestsContended, areResponsesContended));
+        requests.tick();
+        responses.tick();
     }
 }

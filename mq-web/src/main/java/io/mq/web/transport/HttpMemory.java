@@ -6,13 +6,12 @@ import io.mq.core.memory.MemoryAccount.Reservation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Charges HTTP bodies to one share of the memory budget. Large bodies queue for memory in order of arrival, and must
  * leave an eighth of the share free. Small bodies bypass that queue, so that clients with large messages do not delay
- * other clients.
+ * other clients. One body at a time may exceed the share, so that a small heap still serves the largest message.
  *
  * <p>Thread-safe.
  */
@@ -24,13 +23,8 @@ public final class HttpMemory {
      */
     static final int TINY_BYTES = 64 << 10;
 
-    /**
-     * How long a request may wait for memory. This leaves enough time to detect and disconnect a stalled client that
-     * holds the memory.
-     */
-    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
-
     private final MemoryAccount account;
+    private final MemoryWaits waits;
     private final long headroom;
 
     /** The bytes that were charged to the account without waiting in the account's queue. */
@@ -47,9 +41,15 @@ public final class HttpMemory {
      */
     private long refusalsSeen;
 
-    HttpMemory(MemoryAccount account) {
+    HttpMemory(MemoryAccount account, Duration waitMax) {
         this.account = account;
+        this.waits = new MemoryWaits(waitMax);
         this.headroom = account.limit() / 8;
+    }
+
+    /** Rejects the requests that have waited too long. Called once per {@link StallDetector#TICK}. */
+    void tick() {
+        waits.tick();
     }
 
     long usedBytes() {
@@ -161,9 +161,7 @@ public final class HttpMemory {
             // Reserve at most three quarters of the share. Otherwise a very large body would have to wait until the
             // share is completely unused, which may never happen on a busy node.
             Reservation reservation = account.reserve(Math.min(total + headroom, account.limit() - 2 * headroom));
-            return reservation
-                    .granted(executor)
-                    .orTimeout(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            return waits.withTimeout(reservation.granted(executor))
                     .handleAsync(
                             (granted, timeout) -> {
                                 waitingBytes.addAndGet(-heldBytes);

@@ -7,6 +7,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.web.request.Field;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,10 +26,16 @@ final class Upload {
     private static final int ANONYMOUS_BYTES_MAX = HttpMemory.TINY_BYTES / COPIES;
 
     /**
-     * The body of a rejected request is read and discarded up to this size, because a client sees the error response
-     * only after it has finished sending.
+     * The body of a rejected request is read and discarded, because many clients read the response only after they have
+     * sent everything. This much is discarded however long it takes.
      */
-    private static final long DISCARDED_BYTES_MAX = 64 << 20;
+    private static final long DISCARDED_BYTES_MIN = 64 << 20;
+
+    /** Limits the work that one rejected request causes on a fast network. */
+    private static final long DISCARDED_BYTES_MAX = 1 << 30;
+
+    /** Limits how long discarding delays the error on a slow network. Equals nginx's default lingering_time. */
+    private static final Duration DISCARD_TIME_MAX = Duration.ofSeconds(30);
 
     /** The extra bytes that a request body may have for the JSON around the message. */
     private static final long OVERHEAD_BYTES = 1 << 20;
@@ -131,7 +138,10 @@ final class Upload {
 
     /** Returns whether to respond without reading the rest of the body. */
     boolean isAbandoned() {
-        return isRefused() && receivedBytes > DISCARDED_BYTES_MAX;
+        return isRefused()
+                && receivedBytes > DISCARDED_BYTES_MIN
+                && (Math.max(declaredBytes, receivedBytes) > DISCARDED_BYTES_MAX
+                        || exchange.timeSinceRefusal().compareTo(DISCARD_TIME_MAX) >= 0);
     }
 
     /** Returns the whole body, or no blocks if the request was rejected. Each block starts at index 0 of its array. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class HttpMemoryTest {
     private static final int MIB = 1 << 20;
 
     private final MemoryAccount account = new MemoryAccount(Share.HTTP_RESPONSES, 16 * MIB);
-    private final HttpMemory memory = new HttpMemory(account);
+    private final HttpMemory memory = new HttpMemory(account, Duration.ofSeconds(25));
 
     private HttpMemory.Charge holding(long bytes) {
         HttpMemory.Charge charge = memory.new Charge();
