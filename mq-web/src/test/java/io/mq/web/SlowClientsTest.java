@@ -233,6 +233,18 @@ class SlowClientsTest {
     }
 
     @Test
+    void connectionIsClosedIfABodyIsTooLargeToDiscard() throws IOException {
+        Socket client = open(request("POST " + MESSAGES, Integer.MAX_VALUE, ""));
+
+        client.getOutputStream().write(new byte[(64 << 20) + 1]);
+
+        assertThat(client.getInputStream().readAllBytes())
+                .asString(US_ASCII)
+                .startsWith("HTTP/1.1 413")
+                .contains("Connection: close");
+    }
+
+    @Test
     void largeHeadersOfOpenRequestsAreLimited() throws IOException {
         int headerBytes = 200_000;
         String head =

@@ -69,10 +69,8 @@ public final class Admission {
             request.getResponse().setHeader(Header.Connection, "close");
         });
         if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
-            // There is no memory for the headers, so reject the request at once. Mark the content as broken, so that
-            // Grizzly closes the connection without waiting for the body.
-            request.setContentBroken(true);
-            request.getResponse().setHeader(Header.Connection, "close");
+            // There is no memory for the headers, so reject the request at once.
+            closeAfterResponse(request);
         } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
             // Do not collect the body of an Upgrade or CONNECT request. Grizzly treats the rest of the connection as
             // the body, so it would never end.
@@ -136,5 +134,11 @@ public final class Admission {
         response.setAcknowledgement(true);
         filters.write(response);
         return true;
+    }
+
+    /** Marks the body as broken, because Grizzly would otherwise read all of it before it closes the connection. */
+    static void closeAfterResponse(HttpRequestPacket request) {
+        request.setContentBroken(true);
+        request.getResponse().setHeader(Header.Connection, "close");
     }
 }

@@ -243,6 +243,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
         if (isBroken || content.isLast() || upload.isAbandoned()) {
             HttpRequestPacket request = (HttpRequestPacket) content.getHttpHeader();
             request.removeAttribute(Admission.UPLOAD);
+            if (!isBroken && !content.isLast() && !Connections.isHttp2(filters.getConnection(), request)) {
+                Admission.closeAfterResponse(request);
+            }
+
             Buffer body = join(upload.finish(), filters.getMemoryManager());
             filters.setMessage(HttpContent.create(request, isBroken || content.isLast(), body));
             return serve(filters, exchange, () -> copyOf(body));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -25,18 +26,21 @@ final class MemoryWaits {
 
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
     private final AtomicLong ticks = new AtomicLong();
+    private final Duration waitMax;
     private final long waitTicksMax;
     private volatile long lastGrantTick;
 
     MemoryWaits(Duration waitMax) {
+        this.waitMax = waitMax;
         this.waitTicksMax = waitMax.dividedBy(StallDetector.TICK);
     }
 
-    /** Returns a future that completes with the grant, or fails on the timer's thread. */
+    /** Returns a future that completes with the grant, or fails on a timer's thread. */
     CompletableFuture<Void> withTimeout(CompletableFuture<Void> grant) {
         Wait wait = new Wait(grant, ticks.get());
         waits.add(wait);
-        return grant.whenComplete((granted, timeout) -> {
+        // The ticks stop if their thread blocks while it closes a connection, so do not rely on them alone.
+        return grant.orTimeout(waitMax.toMillis(), TimeUnit.MILLISECONDS).whenComplete((granted, timeout) -> {
             waits.remove(wait);
             if (timeout == null) {
                 lastGrantTick = ticks.get();
