@@ -316,8 +316,9 @@ class StockServersIT {
             before.stream().filter(line -> !now.contains(line)).forEach(line -> changes.add("removed " + line));
         }
 
-        // Payara Server's JMX connector sets this property, and may start after the first report.
-        changes.remove("added java.rmi.server.randomIDs=true");
+        // Payara Server's JMX connector starts in the background, possibly during or after the first report. It sets
+        // randomIDs permanently, and the host name only while it exports an object.
+        changes.removeIf(change -> change.matches("(added|removed) java\\.rmi\\.server\\.(randomIDs|hostname)=.*"));
         assertThat(changes).isEmpty();
     }
 
