@@ -15,8 +15,6 @@ import java.util.List;
 /** Loads a server with h2load in steps, and counts the requests that really succeeded. */
 final class CallLoad {
 
-    static final int STEP_SECONDS = 5;
-
     private static final String TOPIC = "calls";
     private static final ByteString PAYLOAD = ByteString.copyFromUtf8("x".repeat(100));
 
@@ -25,18 +23,18 @@ final class CallLoad {
         REST
     }
 
-    record Step(long successes, long failures, long cpuNanos) {
+    record Step(int seconds, long successes, long failures, long cpuNanos) {
         /** @param confirmed an upper bound on the successes that does not rely on the HTTP status */
-        static Step of(H2load.Report report, long confirmed, long cpuNanos) throws IOException {
+        static Step of(int seconds, H2load.Report report, long confirmed, long cpuNanos) throws IOException {
             long successes = Math.min(report.succeeded(), confirmed);
             if (successes == 0 && report.done() > 0) {
                 throw new IOException("all %,d requests of a step failed".formatted(report.done()));
             }
-            return new Step(successes, report.done() - successes, cpuNanos);
+            return new Step(seconds, successes, report.done() - successes, cpuNanos);
         }
 
         double perSecond() {
-            return (double) successes / STEP_SECONDS;
+            return (double) successes / seconds;
         }
 
         double cpuSecondsPerMillion() {
@@ -62,7 +60,7 @@ final class CallLoad {
     }
 
     /** Counts no more successes than the topic has new messages. */
-    Step publish(Api api) throws IOException, InterruptedException {
+    Step publish(Api api, int seconds) throws IOException, InterruptedException {
         H2load load = switch (api) {
             case GRPC ->
                 H2load.grpc(
@@ -80,21 +78,21 @@ final class CallLoad {
         };
         long offsetBefore = endOffset();
         long cpuBefore = cpu.nanos();
-        H2load.Report report = load.run(STEP_SECONDS);
+        H2load.Report report = load.run(seconds);
         long cpuNanos = cpu.nanos() - cpuBefore;
-        return Step.of(report, endOffset() - offsetBefore, cpuNanos);
+        return Step.of(seconds, report, endOffset() - offsetBefore, cpuNanos);
     }
 
     /** Counts no more successes than payloads fit into the responses. A failed call has no body. */
-    Step ping() throws IOException, InterruptedException {
+    Step ping(int seconds) throws IOException, InterruptedException {
         H2load load = H2load.grpc(
                 server.grpcAddress(),
                 AdminServiceGrpc.getPingMethod().getFullMethodName(),
                 PingRequest.newBuilder().setPayload(PAYLOAD).build().toByteArray(),
                 directory);
         long cpuBefore = cpu.nanos();
-        H2load.Report report = load.run(STEP_SECONDS);
-        return Step.of(report, report.bodyBytes() / PAYLOAD.size(), cpu.nanos() - cpuBefore);
+        H2load.Report report = load.run(seconds);
+        return Step.of(seconds, report, report.bodyBytes() / PAYLOAD.size(), cpu.nanos() - cpuBefore);
     }
 
     private long endOffset() {

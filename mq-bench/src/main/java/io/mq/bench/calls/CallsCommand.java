@@ -33,32 +33,35 @@ import picocli.CommandLine.Option;
 @Command(
         name = "calls",
         description = {
-            "Publish one message of 100 B per request with h2load, in steps of 5 s from the moment a new"
-                    + " server is ready.",
-            "Compares the first 10 s with the warm rate, and gRPC's Publish with Ping. Takes four minutes."
+            "Publish one message of 100 B per request with h2load, in steps of 5 s.",
+            "Compares the first 10 s of new servers with a warm server, and gRPC's Publish with Ping.",
+            "Takes eight minutes."
         },
         sortOptions = false)
 public final class CallsCommand implements Callable<Integer> {
+
+    private static final int FIRST_SECONDS = 10;
+    private static final int STEP_SECONDS = 5;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "API",
-            description = "APIs to measure, each on a new server: grpc, rest. Default: both.")
+            description = "APIs to measure: grpc, rest. Default: both.")
     private List<Api> apis = List.of(Api.values());
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             converter = WholeNumber.FromZero.class,
-            description = "Time under load between the first 10 s and the warm rounds. Default: 50.")
-    private int warmUpSeconds = 50;
+            description = "Time that the warm server is under load before the rounds. Default: 60.")
+    private int warmUpSeconds = 60;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Number of warm rounds. Default: 5.")
+            description = "Number of rounds, each of which starts a new server. Default: 5.")
     private int rounds = 5;
 
     @Option(names = "--jar", paramLabel = "JAR", description = "The server's jar. Default: this build's.")
@@ -77,64 +80,72 @@ public final class CallsCommand implements Callable<Integer> {
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("workload", "calls");
         for (Api api : apis) {
-            results.put(api.name().toLowerCase(Locale.ROOT), onNewServer(api));
+            results.put(api.name().toLowerCase(Locale.ROOT), measure(api));
         }
         output.print(results, System.out);
         return 0;
     }
 
-    private Map<String, Object> onNewServer(Api api) throws IOException, InterruptedException {
-        try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            Path directory = Files.createTempDirectory("mq-bench");
-            cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
-            ServerOptions options = ServerOptions.in(directory).asShipped();
-            ServerProcess server = cleanup.register(
-                    () -> ServerProcess.launch(jar.map(options::withJar).orElse(options)));
-            server.awaitReady();
-            try (MqClient client = Endpoint.open(server.grpcAddress()).client()) {
-                return measure(api, CallLoad.prepare(server, client, directory));
-            }
-        }
-    }
-
-    private Map<String, Object> measure(Api api, CallLoad load) throws IOException, InterruptedException {
-        List<Step> steps = new ArrayList<>();
-        for (int second = 0; second - 10 < warmUpSeconds; second += CallLoad.STEP_SECONDS) {
-            steps.add(report("%s from %d s".formatted(api, second), load.publish(api)));
-        }
+    /** Alternates new servers with a warm one, because a machine's speed can change within a minute. */
+    private Map<String, Object> measure(Api api) throws IOException, InterruptedException {
+        List<Step> first = new ArrayList<>();
         List<Step> warm = new ArrayList<>();
         List<Step> pings = new ArrayList<>();
-        if (api == Api.GRPC) {
-            // The first pings invalidate code that was compiled for Publish alone.
-            report("Ping warm-up", load.ping());
-            report(api + " warm-up", load.publish(api));
-        }
-        for (int round = 1; round <= rounds; round++) {
-            if (api == Api.GRPC) {
-                pings.add(report("Ping round " + round, load.ping()));
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            CallLoad load = startServer(cleanup);
+            warmUp(api, load);
+            for (int round = 1; round <= rounds; round++) {
+                first.add(report(api + " new server", firstSeconds(api)));
+                warm.add(report(api + " round " + round, load.publish(api, STEP_SECONDS)));
+                if (api == Api.GRPC) {
+                    pings.add(report("Ping round " + round, load.ping(STEP_SECONDS)));
+                }
             }
-            warm.add(report(api + " round " + round, load.publish(api)));
         }
-        return results(steps.subList(0, 10 / CallLoad.STEP_SECONDS), warm, pings);
+        return results(first, warm, pings);
     }
 
+    private void warmUp(Api api, CallLoad load) throws IOException, InterruptedException {
+        for (int second = 0; second < warmUpSeconds; second += STEP_SECONDS) {
+            report("%s from %d s".formatted(api, second), load.publish(api, STEP_SECONDS));
+        }
+        if (api == Api.GRPC) {
+            // The first pings invalidate code that was compiled for Publish alone.
+            report("Ping warm-up", load.ping(STEP_SECONDS));
+            report(api + " warm-up", load.publish(api, STEP_SECONDS));
+        }
+    }
+
+    private Step firstSeconds(Api api) throws IOException, InterruptedException {
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            return startServer(cleanup).publish(api, FIRST_SECONDS);
+        }
+    }
+
+    private CallLoad startServer(CleanupStack cleanup) throws IOException {
+        Path directory = Files.createTempDirectory("mq-bench");
+        cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
+        ServerOptions options = ServerOptions.in(directory).asShipped();
+        ServerProcess server = cleanup.register(
+                () -> ServerProcess.launch(jar.map(options::withJar).orElse(options)));
+        server.awaitReady();
+        MqClient client = Endpoint.open(server.grpcAddress()).client();
+        cleanup.<Closeable>register(() -> client::close);
+        return CallLoad.prepare(server, client, directory);
+    }
+
+    /** Each list has one step per round, but REST has no pings. */
     static Map<String, Object> results(List<Step> first, List<Step> warm, List<Step> pings) {
-        double firstRate = first.stream().mapToDouble(Step::perSecond).average().orElseThrow();
-        Summary warmRate = summary(warm, Step::perSecond);
         Map<String, Object> results = new LinkedHashMap<>();
-        results.put("first_10s_per_s", firstRate);
-        results.put("first_10s_to_warm", firstRate / warmRate.median());
-        results.put("warm_per_s", warmRate.toResults());
+        results.put("first_10s_per_s", summary(first, Step::perSecond).toResults());
+        results.put("first_10s_to_warm", ratios(first, warm).toResults());
+        results.put("warm_per_s", summary(warm, Step::perSecond).toResults());
         results.put(
                 "warm_cpu_s_per_million",
                 summary(warm, Step::cpuSecondsPerMillion).toResults());
         if (!pings.isEmpty()) {
-            List<Double> ratios = IntStream.range(0, warm.size())
-                    .mapToObj(round ->
-                            warm.get(round).perSecond() / pings.get(round).perSecond())
-                    .toList();
             results.put("ping_per_s", summary(pings, Step::perSecond).toResults());
-            results.put("publish_to_ping", Summary.of(ratios).toResults());
+            results.put("publish_to_ping", ratios(warm, pings).toResults());
         }
         results.put(
                 "failed",
@@ -143,6 +154,13 @@ public final class CallsCommand implements Callable<Integer> {
                         .mapToLong(Step::failures)
                         .sum());
         return results;
+    }
+
+    private static Summary ratios(List<Step> steps, List<Step> baseline) {
+        return Summary.of(IntStream.range(0, steps.size())
+                .mapToObj(round ->
+                        steps.get(round).perSecond() / baseline.get(round).perSecond())
+                .toList());
     }
 
     private static Summary summary(List<Step> steps, Function<Step, Double> figure) {

@@ -90,7 +90,7 @@ public final class GuardCommand implements Callable<Integer> {
         PrintStream comments = isJsonWanted ? System.err : System.out;
         List<Peer> builds = List.of(Peers.MQ, new MqPeer(Optional.of(jar)));
         RunPlan plan = new RunPlan(
-                1,
+                run.coldRounds(1),
                 run.warmUpMax(WARM_UP_SECONDS),
                 rounds,
                 builds,

@@ -16,6 +16,14 @@ import picocli.CommandLine.Spec;
 final class RunMixin {
 
     @Option(
+            names = "--cold-runs",
+            paramLabel = "N",
+            converter = WholeNumber.FromOne.class,
+            description = "Number of cold rounds, each of which restarts the brokers. Default: as --runs, or 1 for"
+                    + " guard.")
+    private Optional<Integer> coldRuns = Optional.empty();
+
+    @Option(
             names = "--cluster",
             description = "Run three local nodes of each broker with three replicas. A message is acknowledged"
                     + " when at least two nodes have it.")
@@ -45,6 +53,10 @@ final class RunMixin {
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
+
+    int coldRounds(int byDefault) {
+        return coldRuns.orElse(byDefault);
+    }
 
     Topology topology() {
         return isCluster ? Topology.CLUSTER : Topology.ALONE;

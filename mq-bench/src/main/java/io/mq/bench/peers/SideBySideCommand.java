@@ -35,13 +35,6 @@ abstract class SideBySideCommand implements Callable<Integer> {
             description = "Number of rounds. Medians and ranges are reported. Default: 5.")
     private Optional<Integer> runs = Optional.empty();
 
-    @Option(
-            names = "--cold-runs",
-            paramLabel = "N",
-            converter = WholeNumber.FromOne.class,
-            description = "Number of cold rounds, each of which restarts the brokers. Default: as --runs.")
-    private Optional<Integer> coldRuns = Optional.empty();
-
     @Mixin
     private RunMixin run;
 
@@ -76,7 +69,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
                 availableBrokers(workloads(topology).stream().anyMatch(Workload::needsQueueClient), comments);
         int rounds = runs.orElse(isQuick ? 1 : ROUNDS);
         RunPlan plan = new RunPlan(
-                coldRuns.orElse(rounds),
+                run.coldRounds(rounds),
                 run.warmUpMax(isQuick ? 0 : WARM_UP_SECONDS),
                 rounds,
                 brokers,

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.bench.calls.CallLoad.Step;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CallsCommandTest {
@@ -19,19 +19,19 @@ class CallsCommandTest {
                 """);
 
         assertThat(report.bodyBytes()).isEqualTo(2048);
-        assertThat(Step.of(report, 154, 0)).isEqualTo(new Step(90, 10, 0));
-        assertThat(Step.of(report, 40, 0)).isEqualTo(new Step(40, 60, 0));
-        assertThatIOException().isThrownBy(() -> Step.of(report, 0, 0)).withMessageContaining("all 100 requests");
+        assertThat(Step.of(5, report, 154, 0)).isEqualTo(new Step(5, 90, 10, 0));
+        assertThat(Step.of(5, report, 40, 0)).isEqualTo(new Step(5, 40, 60, 0));
+        assertThatIOException().isThrownBy(() -> Step.of(5, report, 0, 0)).withMessageContaining("all 100 requests");
     }
 
     @Test
-    void theFirstStepsAreComparedWithTheWarmMedian() {
-        assertThat(CallsCommand.results(steps(10, 30), steps(70, 80, 900), List.of()))
-                .containsEntry("first_10s_to_warm", 0.25)
+    void eachNewServerIsComparedWithTheWarmStepOfItsRound() {
+        assertThat(CallsCommand.results(steps(10, List.of(40, 80, 600)), steps(5, List.of(80, 40, 600)), List.of()))
+                .containsEntry("first_10s_to_warm", Map.of("median", 0.5, "min", 0.25, "max", 1.0))
                 .doesNotContainKey("publish_to_ping");
     }
 
-    private static List<Step> steps(long... successes) {
-        return Arrays.stream(successes).mapToObj(count -> new Step(count, 0, 1)).toList();
+    private static List<Step> steps(int seconds, List<Integer> successes) {
+        return successes.stream().map(count -> new Step(seconds, count, 0, 1)).toList();
     }
 }
