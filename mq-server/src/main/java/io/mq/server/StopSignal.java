@@ -16,6 +16,8 @@ final class StopSignal {
     /** The shutdown deadline. It is just under ten seconds, after which process managers commonly send SIGKILL. */
     private static final Duration STOP_TIME_MAX = Duration.ofMillis(9500);
 
+    private static final Duration REPORT_TIME_MAX = Duration.ofMillis(200);
+
     private final CountDownLatch received = new CountDownLatch(1);
 
     private volatile boolean isStarted;
@@ -78,14 +80,21 @@ final class StopSignal {
     private static void haltAfterDeadline() {
         try {
             TimeUnit.NANOSECONDS.sleep(STOP_TIME_MAX.toNanos());
+            // Report on another thread, because standard error blocks if nobody reads it.
+            Thread report = new Thread(StopSignal::reportTimeout, "mq-stop-report");
+            report.start();
+            report.join(REPORT_TIME_MAX.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return;
+        } finally {
+            Runtime.getRuntime().halt(StartupFailedException.INTERNAL);
         }
+    }
+
+    private static void reportTimeout() {
+        System.err.println("mq: shutdown timed out, exiting now; the next start recovers all acknowledged data");
         // Print a thread dump to show what is stuck. It includes only the top frames of each thread, so it is fast.
         Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                 .forEach(System.err::print);
-        System.err.println("mq: shutdown timed out, exiting now; the next start recovers all acknowledged data");
-        Runtime.getRuntime().halt(StartupFailedException.INTERNAL);
     }
 }

@@ -32,15 +32,9 @@ class DnsCacheSettingsTest {
     }
 
     private static String limits(String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--add-exports=java.base/sun.net=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path")));
-        command.addAll(List.of(options));
-        command.add(Limits.class.getName());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        List<String> jvmOptions = new ArrayList<>(List.of(options));
+        jvmOptions.add("--add-exports=java.base/sun.net=ALL-UNNAMED");
+        Process process = ChildJvm.start(Limits.class, jvmOptions);
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
