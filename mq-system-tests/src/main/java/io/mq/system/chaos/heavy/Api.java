@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -121,10 +122,19 @@ final class Api implements Closeable {
             call.halfClose();
         }
         call.request(1);
-        Runnable result = outcome.completeOnTimeout(() -> {}, time.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-        call.cancel("the client has finished reading", null);
-        result.run();
+        try {
+            // The wait must be interruptible, because gRPC may never call onClose once the channel is shut down.
+            outcome.completeOnTimeout(() -> {}, time.toMillis(), TimeUnit.MILLISECONDS)
+                    .get()
+                    .run();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw FailedCall.of(method.getFullMethodName(), new InterruptedIOException());
+        } finally {
+            call.cancel("the client has finished reading", null);
+        }
     }
 
     /** Sends a request to a path below {@code /api/v1/}. */
