@@ -1,6 +1,7 @@
 package io.mq.grpc;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.ShutdownStarted;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupReport;
@@ -16,6 +17,7 @@ import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionManagement;
 import jakarta.ejb.TransactionManagementType;
+import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.util.stream.Collectors;
 
@@ -58,10 +60,15 @@ public class GrpcServerBean {
                 server.addresses().stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(", ")));
     }
 
+    public void onShutdown(@Observes ShutdownStarted event) {
+        stop();
+    }
+
     @PreDestroy
     void stop() {
         if (server != null) {
             server.close();
+            server = null;
         }
         if (!StartupReport.hasLauncher()) {
             prepareNettyFinalizer();

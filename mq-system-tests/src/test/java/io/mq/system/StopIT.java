@@ -62,6 +62,7 @@ class StopIT {
     private Producer producer;
     private List<CompletableFuture<Published>> sentWhileStopped;
     private Set<Integer> statusesWhileStopping;
+    private int longPollStatus;
     private Optional<Integer> exitStatus;
     private String log;
 
@@ -90,6 +91,9 @@ class StopIT {
 
     private void stopUnderLoad(ServerProcess server) throws Exception {
         try (TestClient client = new TestClient(server.grpcAddress())) {
+            client.createTopic("idle", 1);
+            CompletableFuture<Integer> longPoll =
+                    CompletableFuture.supplyAsync(() -> status("/api/v1/topics/idle/partitions/0/messages?wait=30s"));
             client.createTopic("t", 1);
             client.publish("t", "first");
             client.async().subscribe(SubscribeRequest.newBuilder().setTopic("t").build(), new EndOf<>(subscriptionEnd));
@@ -99,6 +103,7 @@ class StopIT {
             server.terminate();
             statusesWhileStopping = statusesUntil(NO_ANSWER);
             exitStatus = server.awaitExit(TIMEOUT);
+            longPollStatus = longPoll.join();
         }
     }
 
@@ -125,7 +130,7 @@ class StopIT {
     @Test
     void nodeStopsInTimeWithoutLoggingErrors() {
         assertThat(exitStatus).contains(0);
-        assertThat(log).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable");
+        assertThat(log).doesNotContain("JdbcRuntimeExtension", "Already shut down", "Throwable", "has been shut down");
     }
 
     @Test
@@ -144,6 +149,12 @@ class StopIT {
         assertThat(statusesWhileStopping).isSubsetOf(NO_ANSWER, OK, UNAVAILABLE);
     }
 
+    /** The status is 503 if the signal overtakes the request. */
+    @Test
+    void restRequestInProgressGetsItsResponse() {
+        assertThat(longPollStatus).isIn(OK, UNAVAILABLE);
+    }
+
     @Test
     void connectionOpenedDuringStartupRemainsUsable() throws Exception {
         assertThat(rest.json("POST", "/api/v1/topics", "{\"name\": \"early\"}").statusCode())
@@ -158,18 +169,16 @@ class StopIT {
     private Set<Integer> statusesUntil(int last) {
         Set<Integer> seen = new TreeSet<>();
         await().atMost(TIMEOUT).pollInterval(PAUSE).until(() -> {
-            int status = status();
+            int status = status("/api/v1/topics");
             seen.add(status);
             return status == last;
         });
         return seen;
     }
 
-    private int status() {
+    private int status(String path) {
         try {
-            return new RawHttp(httpAddress)
-                    .send("GET", "/api/v1/topics", new byte[0])
-                    .status();
+            return new RawHttp(httpAddress).send("GET", path, new byte[0]).status();
         } catch (IOException e) {
             return NO_ANSWER;
         }

@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Router;
+import io.mq.core.broker.ShutdownStarted;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupReport;
 import io.mq.core.tls.NodeTls;
@@ -10,6 +11,7 @@ import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.transport.ServletTransport;
 import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.servlet.DispatcherType;
@@ -38,14 +40,24 @@ public class HttpServerListener implements ServletContextListener {
     @Inject
     private Instance<RequestContextController> requestScopes;
 
+    @Inject
+    private Event<ShutdownStarted> shutdown;
+
     private Runnable disconnect = () -> {};
 
     @Override
     public void contextInitialized(ServletContextEvent event) {
         LeaderWait leaderWait = new LeaderWait(broker, Router.LEADER_WAIT);
         if (StartupReport.hasLauncher()) {
-            disconnect = new ListenerHooks(
-                    broker.memory(), configuration, tls, authenticator, leaderWait, broker.router())::remove;
+            ListenerHooks hooks = new ListenerHooks(
+                    broker.memory(),
+                    configuration,
+                    tls,
+                    authenticator,
+                    leaderWait,
+                    broker.router(),
+                    () -> shutdown.fire(new ShutdownStarted()));
+            disconnect = hooks::remove;
             return;
         }
         ServletTransport transport = new ServletTransport(broker.memory(), configuration);

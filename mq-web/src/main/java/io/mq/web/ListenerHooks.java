@@ -2,6 +2,7 @@ package io.mq.web;
 
 import io.mq.core.broker.Router;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.NodeSettings;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
@@ -17,9 +18,11 @@ import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.transport.ExchangeFilter;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.glassfish.grizzly.Transport;
@@ -45,6 +48,8 @@ final class ListenerHooks implements HttpMXBean {
     private final PublishShortcut shortcut;
     private final ExchangeFilter exchanges;
     private final HttpServerProbe[] probes;
+    private final Duration shutdownGrace;
+    private final Runnable announceShutdown;
 
     ListenerHooks(
             MemoryBudget memory,
@@ -52,7 +57,10 @@ final class ListenerHooks implements HttpMXBean {
             NodeTls tls,
             HttpAuthenticator authenticator,
             LeaderWait leaderWait,
-            Router router) {
+            Router router,
+            Runnable announceShutdown) {
+        this.announceShutdown = announceShutdown;
+        shutdownGrace = configuration.get(NodeSettings.SHUTDOWN_GRACE);
         shortcut = new PublishShortcut(router, authenticator);
         exchanges = ExchangeFilter.install(
                 (Transport) invokeOnListener("getTransport"),
@@ -92,6 +100,10 @@ final class ListenerHooks implements HttpMXBean {
         shortcut.close();
         ShutdownHttpHandler handler = new ShutdownHttpHandler();
         filters().forEach(filter -> filter.setHttpHandler(handler));
+        CompletableFuture<Void> drained = exchanges.drain(shutdownGrace);
+        // This stops the gRPC server and drains the broker, which also ends the long polls.
+        announceShutdown.run();
+        drained.join();
     }
 
     /**

@@ -6,6 +6,6 @@ package io.mq.web.grizzly;
  */
 public interface HttpMXBean {
 
-    /** Called before the application stops. New requests are then rejected, and requests in progress continue. */
+    /** Called before the application stops. Rejects new requests, and waits for those in progress. */
     void closing();
 }

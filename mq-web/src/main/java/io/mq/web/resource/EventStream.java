@@ -58,6 +58,7 @@ final class EventStream implements BodySource {
                     .retryAfter(INTERVAL);
         }
         responder.exchange().setIdleMax(STALL_MAX);
+        responder.exchange().markEndless();
         return responder.stream(
                 Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, responder, events));
     }

@@ -33,9 +33,11 @@ public final class Exchange {
     private final StallDetector stalls = new StallDetector();
 
     private final CompletableFuture<Void> responding = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicInteger ticksSinceRefusal = new AtomicInteger();
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
+    private volatile boolean isEndless;
     private volatile Thread avoidedWorker;
 
     /** The response bytes that are queued for the socket. Guarded by {@code this}, as are the fields below. */
@@ -152,6 +154,15 @@ public final class Exchange {
         stalls.setIdleMax(idleMax);
     }
 
+    /** Marks a response that continues until the client disconnects, so that a shutdown does not wait for it. */
+    public void markEndless() {
+        isEndless = true;
+    }
+
+    boolean isEndless() {
+        return isEndless;
+    }
+
     /** @param isReceiving whether the node is waiting for more of the request body */
     void setReceiving(boolean isReceiving) {
         this.isReceiving = isReceiving;
@@ -206,6 +217,10 @@ public final class Exchange {
      */
     public synchronized boolean isClosed() {
         return isClosed;
+    }
+
+    CompletableFuture<Void> whenClosed() {
+        return closed;
     }
 
     boolean isConnected() {
@@ -265,5 +280,6 @@ public final class Exchange {
         response.close();
         all.remove(this, heldHeadBytes);
         whenSent().complete(null);
+        closed.complete(null);
     }
 }

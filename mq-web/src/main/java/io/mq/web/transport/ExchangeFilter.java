@@ -6,6 +6,7 @@ import io.mq.core.tls.NodeTls;
 import io.mq.web.request.OtherApplications;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -109,6 +110,11 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     public synchronized void check() {
         exchanges.check();
         connections.check();
+    }
+
+    /** Returns a future that completes when the requests in progress have ended, at the latest after the grace period. */
+    public CompletableFuture<Void> drain(Duration grace) {
+        return exchanges.drain(grace);
     }
 
     /**

@@ -7,11 +7,14 @@ import io.mq.core.memory.Share;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -103,6 +106,19 @@ final class Exchanges {
 
     int openCount() {
         return open.size();
+    }
+
+    /**
+     * Returns a future that completes when the currently open exchanges have ended, except for endless ones. Those
+     * that outlast the grace period are aborted, because the container would fail them with 500 when it undeploys mq.
+     */
+    CompletableFuture<Void> drain(Duration grace) {
+        List<Exchange> awaited =
+                open.stream().filter(exchange -> !exchange.isEndless()).toList();
+        return CompletableFuture.allOf(
+                        awaited.stream().map(Exchange::whenClosed).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(() -> awaited.stream().filter(Exchange::isConnected).forEach(Exchange::abort));
     }
 
     void abortAll() {
