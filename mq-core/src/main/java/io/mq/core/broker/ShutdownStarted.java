@@ -1,7 +1,7 @@
 package io.mq.core.broker;
 
 /**
- * The CDI event with which the web module tells the gRPC module to finish its calls, before the launcher undeploys mq.
- * HTTP requests finish in the meantime, so both share one grace period.
+ * The CDI event that precedes the launcher's undeployment of mq. Its observers finish their calls while the HTTP
+ * requests finish, so that all share one grace period.
  */
 public record ShutdownStarted() {}

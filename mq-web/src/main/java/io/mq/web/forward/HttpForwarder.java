@@ -86,6 +86,8 @@ public final class HttpForwarder {
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
+    private static final Pattern QUEUE_RECEIVE = Pattern.compile("[^?]*/groups/[^/?]+/receive/?(\\?.*)?");
+
     private final String nodeId;
     private final ForwardingCounters metrics;
     private final Optional<NodeDialing> dialing;
@@ -97,11 +99,13 @@ public final class HttpForwarder {
 
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
-    /** The requests in flight, with their destinations. */
-    private final Map<CompletableFuture<?>, ForwardingTarget> open = new ConcurrentHashMap<>();
+    /** The requests in flight, by the future of their response. */
+    private final Map<CompletableFuture<?>, OpenRequest> open = new ConcurrentHashMap<>();
+
+    private volatile boolean isDraining;
 
     /** @param leader the leader at the time when the request started */
-    private record ForwardingTarget(Leadership leadership, NodeAddresses leader) {
+    private record OpenRequest(Leadership leadership, NodeAddresses leader, boolean mayBeLongPoll) {
 
         boolean hasLeaderChanged() {
             return !leadership.otherLeader().equals(Optional.of(leader));
@@ -115,6 +119,11 @@ public final class HttpForwarder {
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {
+
+        boolean mayBeLongPoll() {
+            return SAFE_METHODS.contains(method)
+                    || QUEUE_RECEIVE.matcher(target).matches();
+        }
 
         Request without(String header) {
             Map<String, List<String>> others = new HashMap<>(headers);
@@ -147,7 +156,13 @@ public final class HttpForwarder {
         this.executor = executor;
         this.client = client(dialing, connectTimeout, executor);
         this.stockClient = dialing.isEmpty() ? client : client(Optional.empty(), connectTimeout, executor);
-        leaderships.forEach(leadership -> leadership.onChange(this::cancelRequestsToFormerLeaders));
+        leaderships.forEach(leadership -> leadership.onChange(this::cancelObsoleteRequests));
+    }
+
+    /** Ends reads and queue receives from now on, because a long poll at the leader would delay this node's shutdown. */
+    void drain() {
+        isDraining = true;
+        cancelObsoleteRequests();
     }
 
     void close() {
@@ -188,12 +203,12 @@ public final class HttpForwarder {
                             "%d requests are already waiting for the leader; retry later".formatted(REQUESTS_MAX))
                     .retryAfter(BUSY_RETRY));
         }
-        return send(request, new ForwardingTarget(leadership, leader.get()));
+        return send(request, new OpenRequest(leadership, leader.get(), request.mayBeLongPoll()));
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // Futures are keys by identity.
-    private CompletableFuture<LeaderResponse> send(Request request, ForwardingTarget destination) {
-        NodeAddresses leader = destination.leader;
+    private CompletableFuture<LeaderResponse> send(Request request, OpenRequest forwarded) {
+        NodeAddresses leader = forwarded.leader;
         CompletableFuture<HttpResponse<BodySource>> sent;
         try {
             sent = start(request, leader);
@@ -201,9 +216,9 @@ public final class HttpForwarder {
             permits.release();
             throw e;
         }
-        open.put(sent, destination);
-        // Check the leader again. If it changed just before the put() above, the change listener missed this request.
-        cancelRequestsToFormerLeaders();
+        open.put(sent, forwarded);
+        // A leader change or a drain just before the put() above would have missed this request.
+        cancelObsoleteRequests();
         // Continue on the executor. Otherwise this code would run in the common pool, where the JDK completes the
         // future, or on the cluster thread that cancels the future after a leader change.
         return sent.handleAsync(
@@ -319,7 +334,10 @@ public final class HttpForwarder {
         return all(headers, name).findFirst();
     }
 
-    private static BrokerException refusal(Request request, NodeAddresses leader, Throwable failure) {
+    private BrokerException refusal(Request request, NodeAddresses leader, Throwable failure) {
+        if (isDraining && SAFE_METHODS.contains(request.method())) {
+            return BrokerException.shuttingDown("use another node");
+        }
         Throwable cause = Failures.cause(failure);
         boolean hasChangedNothing = cause instanceof ConnectException
                 || cause instanceof HttpConnectTimeoutException
@@ -337,9 +355,9 @@ public final class HttpForwarder {
                                 .formatted(leader.nodeId(), leader.http(), why));
     }
 
-    private void cancelRequestsToFormerLeaders() {
-        open.forEach((sent, destination) -> {
-            if (destination.hasLeaderChanged()) {
+    private void cancelObsoleteRequests() {
+        open.forEach((sent, forwarded) -> {
+            if (forwarded.hasLeaderChanged() || (isDraining && forwarded.mayBeLongPoll())) {
                 sent.cancel(true);
             }
         });

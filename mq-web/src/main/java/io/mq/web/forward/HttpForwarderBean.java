@@ -1,21 +1,30 @@
 package io.mq.web.forward;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.ShutdownStarted;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.NodeTls;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Reception;
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** Owns this node's {@link HttpForwarder} and the threads that handle its responses. */
 @ApplicationScoped
 public class HttpForwarderBean {
+
+    /** Lets ordinary reads finish at a shutdown, so that only long polls are cancelled. */
+    private static final Duration DRAIN_DELAY = Duration.ofMillis(300);
 
     @Inject
     private Broker broker;
@@ -49,6 +58,12 @@ public class HttpForwarderBean {
 
     CompletionStage<HttpForwarder.LeaderResponse> send(HttpForwarder.Request request, Leadership leadership) {
         return requests.send(request, leadership);
+    }
+
+    /** The priority puts this observer before that of the gRPC server, which blocks until its calls have ended. */
+    void onShutdown(@Observes(notifyObserver = Reception.IF_EXISTS) @Priority(1) ShutdownStarted event) {
+        CompletableFuture.delayedExecutor(DRAIN_DELAY.toMillis(), TimeUnit.MILLISECONDS, executor)
+                .execute(requests::drain);
     }
 
     @PreDestroy

@@ -122,6 +122,22 @@ class HttpForwarderTest {
     }
 
     @Test
+    void drainEndsLongPollsButNotWrites() throws Exception {
+        var fetch = requests.send(get("/late"), leadership);
+        var receive = requests.send(new Request("POST", "/late/groups/g/receive", Map.of(), NO_BODY), leadership);
+
+        requests.drain();
+
+        assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(fetch));
+        assertRefused(Reason.OUTCOME_UNKNOWN, "n1", () -> get(receive));
+        assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(requests.send(get("/late"), leadership)));
+        LeaderResponse write =
+                get(requests.send(new Request("POST", "/groups/receive/seek", Map.of(), NO_BODY), leadership));
+        write.body().close();
+        assertThat(write.status()).isEqualTo(418);
+    }
+
+    @Test
     void requestIsForwardedUnchanged() throws Exception {
         Request request = new Request(
                 "PATCH",
