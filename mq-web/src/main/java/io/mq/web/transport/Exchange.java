@@ -159,8 +159,9 @@ public final class Exchange {
         isEndless = true;
     }
 
-    boolean isEndless() {
-        return isEndless;
+    /** An upload that is still arriving is not awaited, because a stopping node would refuse it anyway. */
+    boolean isAwaitedAtShutdown() {
+        return !isEndless && !isReceiving;
     }
 
     /** @param isReceiving whether the node is waiting for more of the request body */

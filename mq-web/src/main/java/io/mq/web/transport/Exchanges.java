@@ -7,7 +7,6 @@ import io.mq.core.memory.Share;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,17 +107,13 @@ final class Exchanges {
         return open.size();
     }
 
-    /**
-     * Returns a future that completes when the currently open exchanges have ended, except for endless ones. Those
-     * that outlast the grace period are aborted, because the container would fail them with 500 when it undeploys mq.
-     */
+    /** Returns a future that completes when the currently open exchanges have ended, or the grace period has. */
     CompletableFuture<Void> drain(Duration grace) {
-        List<Exchange> awaited =
-                open.stream().filter(exchange -> !exchange.isEndless()).toList();
-        return CompletableFuture.allOf(
-                        awaited.stream().map(Exchange::whenClosed).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> awaited.stream().filter(Exchange::isConnected).forEach(Exchange::abort));
+        CompletableFuture<?>[] ends = open.stream()
+                .filter(Exchange::isAwaitedAtShutdown)
+                .map(Exchange::whenClosed)
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(ends).completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void abortAll() {

@@ -22,13 +22,12 @@ class ExchangesTest {
                     Optional.empty())),
             Runnable::run,
             100);
-    private final Channel channel = new Channel();
-    private final Exchange exchange = exchanges.begin(channel);
+    private final Exchange exchange = exchanges.begin(new OpenChannel());
 
     @Test
     void drainWaitsUntilTheResponseIsSentAndIgnoresLaterRequests() {
         CompletableFuture<Void> drained = exchanges.drain(LONG_GRACE);
-        exchanges.begin(new Channel());
+        exchanges.begin(new OpenChannel());
         exchange.written(10);
         exchange.completeResponse();
         assertThat(drained).isNotDone();
@@ -36,35 +35,18 @@ class ExchangesTest {
         exchange.sent(10);
 
         assertThat(drained).isCompleted();
-        assertThat(channel.isOpen()).isTrue();
     }
 
     @Test
-    void drainDoesNotWaitForAnEventStream() {
+    void drainDoesNotWaitForAnEventStreamOrAnUpload() {
+        exchanges.begin(new OpenChannel()).setReceiving(true);
         exchange.markEndless();
 
         assertThat(exchanges.drain(LONG_GRACE)).isCompleted();
     }
 
     @Test
-    void drainDisconnectsARequestThatOutlastsTheGracePeriod() {
+    void drainEndsWithTheGracePeriod() {
         assertThat(exchanges.drain(Duration.ZERO)).succeedsWithin(Duration.ofMinutes(1));
-
-        assertThat(channel.isOpen()).isFalse();
-    }
-
-    private static final class Channel implements ClientChannel {
-
-        private volatile boolean isOpen = true;
-
-        @Override
-        public boolean isOpen() {
-            return isOpen;
-        }
-
-        @Override
-        public void terminate() {
-            isOpen = false;
-        }
     }
 }

@@ -102,17 +102,4 @@ class UploadTest {
             exchanges.check();
         }
     }
-
-    private static final class OpenChannel implements ClientChannel {
-
-        @Override
-        public boolean isOpen() {
-            return true;
-        }
-
-        @Override
-        public void terminate() {
-            throw new AssertionError("the client was disconnected");
-        }
-    }
 }
