@@ -105,7 +105,7 @@ public final class HttpForwarder {
     private volatile boolean isDraining;
 
     /** @param leader the leader at the time when the request started */
-    private record OpenRequest(Leadership leadership, NodeAddresses leader, boolean mayBeLongPoll) {
+    private record OpenRequest(Request request, Leadership leadership, NodeAddresses leader) {
 
         boolean hasLeaderChanged() {
             return !leadership.otherLeader().equals(Optional.of(leader));
@@ -203,11 +203,12 @@ public final class HttpForwarder {
                             "%d requests are already waiting for the leader; retry later".formatted(REQUESTS_MAX))
                     .retryAfter(BUSY_RETRY));
         }
-        return send(request, new OpenRequest(leadership, leader.get(), request.mayBeLongPoll()));
+        return send(new OpenRequest(request, leadership, leader.get()));
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // Futures are keys by identity.
-    private CompletableFuture<LeaderResponse> send(Request request, OpenRequest forwarded) {
+    private CompletableFuture<LeaderResponse> send(OpenRequest forwarded) {
+        Request request = forwarded.request;
         NodeAddresses leader = forwarded.leader;
         CompletableFuture<HttpResponse<BodySource>> sent;
         try {
@@ -218,7 +219,7 @@ public final class HttpForwarder {
         }
         open.put(sent, forwarded);
         // A leader change or a drain just before the put() above would have missed this request.
-        cancelObsoleteRequests();
+        cancelIfObsolete(sent, forwarded);
         // Continue on the executor. Otherwise this code would run in the common pool, where the JDK completes the
         // future, or on the cluster thread that cancels the future after a leader change.
         return sent.handleAsync(
@@ -356,10 +357,12 @@ public final class HttpForwarder {
     }
 
     private void cancelObsoleteRequests() {
-        open.forEach((sent, forwarded) -> {
-            if (forwarded.hasLeaderChanged() || (isDraining && forwarded.mayBeLongPoll())) {
-                sent.cancel(true);
-            }
-        });
+        open.forEach(this::cancelIfObsolete);
+    }
+
+    private void cancelIfObsolete(CompletableFuture<?> sent, OpenRequest forwarded) {
+        if (forwarded.hasLeaderChanged() || (isDraining && forwarded.request.mayBeLongPoll())) {
+            sent.cancel(true);
+        }
     }
 }
