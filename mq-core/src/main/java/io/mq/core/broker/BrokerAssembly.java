@@ -435,7 +435,7 @@ final class BrokerAssembly {
                 platform.listener(),
                 platform.clock(),
                 platform.nanoClock());
-        maintenance.startOn(threads.maintenance());
+        maintenance.startOn(threads.maintenance(), threads.fsyncs());
         Connections connections = new Connections(
                 config.connections(),
                 shards,

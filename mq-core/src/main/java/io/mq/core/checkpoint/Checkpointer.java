@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -102,7 +103,12 @@ public final class Checkpointer {
      * @throws IOException if the checkpoint fails. After a failure of the store, the changes are kept for the next
      *     attempt. After a failure of an fsync or of the journal, no further checkpoints are possible.
      */
-    public synchronized boolean checkpoint(Journal journal) throws IOException {
+    public boolean checkpoint(Journal journal) throws IOException {
+        return checkpoint(journal, Runnable::run);
+    }
+
+    /** Like {@link #checkpoint(Journal)}, but fsyncs the partitions on the given executor, possibly in parallel. */
+    public synchronized boolean checkpoint(Journal journal, Executor fsyncs) throws IOException {
         isCheckpointRequested = false;
         Optional<CollectedChanges> taken;
         try {
@@ -115,7 +121,7 @@ public final class Checkpointer {
         }
         StateDelta delta = taken.get().delta;
         try {
-            force(delta);
+            force(delta, fsyncs);
         } catch (IOException e) {
             // After a failed fsync, the segments may have lost data that only the journal still holds. Fail the
             // journal, so that nothing more is acknowledged on this disk.
@@ -137,7 +143,7 @@ public final class Checkpointer {
             pinned.files().close();
         }
         // That checkpoint was at an earlier cut, but the caller expects one that includes all commands so far.
-        return checkpoint(journal);
+        return checkpoint(journal, fsyncs);
     }
 
     /** Takes a checkpoint, and opens it for a backup. */
@@ -264,16 +270,32 @@ public final class Checkpointer {
         if (delta.isEmpty()) {
             return false;
         }
-        force(delta.get());
+        force(delta.get(), Runnable::run);
         save(delta.get());
         deletedTopics.deleteLeftovers(state);
         directory.deleteTree(directory.outgoing());
         return true;
     }
 
-    private static void force(StateDelta delta) throws IOException {
-        for (ChangedLog changed : delta.files().changed().values()) {
+    /** Reports every failure as an {@link IOException}, because no later checkpoint would fsync these logs again. */
+    private static void force(StateDelta delta, Executor fsyncs) throws IOException {
+        try {
+            CompletableFuture.allOf(delta.files().changed().values().stream()
+                            .map(changed -> CompletableFuture.runAsync(() -> force(changed), fsyncs))
+                            .toArray(CompletableFuture[]::new))
+                    .join();
+        } catch (RuntimeException | Error e) {
+            throw e.getCause() instanceof IOException cause
+                    ? cause
+                    : new IOException("could not fsync the segments", e);
+        }
+    }
+
+    private static void force(ChangedLog changed) {
+        try {
             changed.log().force();
+        } catch (IOException e) {
+            throw new CompletionException(e);
         }
     }
 

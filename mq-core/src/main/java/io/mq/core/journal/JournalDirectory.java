@@ -23,12 +23,6 @@ final class JournalDirectory {
     private static final String SPARE = ".spare";
 
     /**
-     * The maximum number of old journal files kept for reuse; further ones are deleted. A steady load needs only the
-     * current file, the next file and one spare.
-     */
-    private static final int SPARES_MAX = 1;
-
-    /**
      * The size of one write during preallocation. Linux caches a file in units (folios) as large as the writes that
      * created them, and each later write and fsync walks over all blocks of its folio.
      */
@@ -82,21 +76,27 @@ final class JournalDirectory {
         }
     }
 
-    /** Durably renames a journal file to a spare file, and deletes surplus spare files. */
+    /** Durably renames a journal file to a spare file. */
     void retire(Path file) throws IOException {
         Path spare = directory.resolve(NumberedFile.name(NumberedFile.numberOf(file), SPARE));
         disk.rename(file, spare);
         disk.forceDirectory(directory);
+    }
+
+    /** Deletes the oldest spare files until at most {@code count} remain. */
+    void trimSpares(int count) throws IOException {
         List<Path> spares = new ArrayList<>(withSuffix(disk, directory, SPARE));
-        while (spares.size() > SPARES_MAX) {
+        while (spares.size() > count) {
             disk.delete(spares.remove(0));
         }
     }
 
+    boolean hasRoomFor(int files) throws IOException {
+        return disk.usableBytes(directory) / fileBytes >= files;
+    }
+
     void deleteSpares() throws IOException {
-        for (Path spare : withSuffix(disk, directory, SPARE)) {
-            disk.delete(spare);
-        }
+        trimSpares(0);
         disk.forceDirectory(directory);
     }
 

@@ -29,6 +29,12 @@ final class JournalFiles implements Closeable {
 
     private static final Logger LOG = System.getLogger(JournalFiles.class.getName());
 
+    /** Enough for the files that a fully loaded node fills between two checkpoints. */
+    private static final int SPARES_MAX = 8;
+
+    /** A disk that has room for fewer files than this keeps only one spare. */
+    private static final int ROOM_FILES_MIN = 4 * SPARES_MAX;
+
     private final JournalDirectory directory;
     private final Executor housekeeping;
     private final AtomicLong bytesWritten = new AtomicLong();
@@ -88,7 +94,9 @@ final class JournalFiles implements Closeable {
         for (Path file : old) {
             directory.retire(file);
         }
-        if (!isRecycling) {
+        if (isRecycling) {
+            directory.trimSpares(1);
+        } else {
             directory.deleteSpares();
         }
         JournalFiles files = new JournalFiles(directory, housekeeping, current, nextIndex - 1);
@@ -173,10 +181,19 @@ final class JournalFiles implements Closeable {
         }
     }
 
+    /**
+     * Recycles the files that a checkpoint covers. A steady load fills as many files again before the next checkpoint,
+     * so they are kept until then. Preallocating new files instead would nearly double the journal's writes.
+     */
     void release(long throughIndex) {
         housekeeping.execute(() -> {
-            for (FullFile file = pollReleased(throughIndex); file != null; file = pollReleased(throughIndex)) {
-                retire(file.path);
+            synchronized (directory) {
+                int released = 0;
+                for (FullFile file = pollReleased(throughIndex); file != null; file = pollReleased(throughIndex)) {
+                    retire(file.path);
+                    released++;
+                }
+                trimSpares(Math.min(released + 1, SPARES_MAX));
             }
         });
     }
@@ -188,12 +205,18 @@ final class JournalFiles implements Closeable {
     }
 
     private void retire(Path file) {
-        synchronized (directory) {
-            try {
-                directory.retire(file);
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "Could not recycle {0}; the next start removes it: {1}", file, e);
-            }
+        try {
+            directory.retire(file);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not recycle {0}; the next start removes it: {1}", file, e);
+        }
+    }
+
+    private void trimSpares(int count) {
+        try {
+            directory.trimSpares(directory.hasRoomFor(ROOM_FILES_MIN) ? count : 1);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Could not delete a spare journal file; the next checkpoint tries again", e);
         }
     }
 

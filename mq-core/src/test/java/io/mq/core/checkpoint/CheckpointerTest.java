@@ -5,6 +5,7 @@ import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mq.core.broker.shard.ShardDataFixture;
@@ -29,7 +30,14 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +147,37 @@ class CheckpointerTest {
         store.saved.clear();
         assertThat(fixture.data().checkpoint()).isTrue();
         assertThat(store.saved).isEmpty();
+    }
+
+    @Test
+    void checkpointWaitsForAllParallelFsyncs() throws Exception {
+        publish(3);
+        fixture.data().journal().submit(append(topic.partition(1), "m0")).join();
+        BlockingQueue<Runnable> fsyncs = new LinkedBlockingQueue<>();
+        FutureTask<Boolean> checkpoint =
+                new FutureTask<>(() -> checkpointer().checkpoint(fixture.data().journal(), fsyncs::add));
+        new Thread(checkpoint).start();
+        Runnable first = fsyncs.take();
+        fsyncs.take().run();
+        assertThatThrownBy(() -> checkpoint.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        assertThat(store.saved).isEmpty();
+        first.run();
+        assertThat(checkpoint.get()).isTrue();
+        assertThat(found(store.load(), topic.partition(0))).isEqualTo(messages(3));
+        assertThat(found(store.load(), topic.partition(1))).isEqualTo(messages(1));
+    }
+
+    @Test
+    void fsyncThatCannotBeStartedFailsTheJournal() {
+        publish(3);
+        Executor rejecting = task -> {
+            throw new RejectedExecutionException();
+        };
+        assertThatThrownBy(() -> checkpointer().checkpoint(fixture.data().journal(), rejecting))
+                .isInstanceOf(IOException.class);
+        assertThat(fixture.data().journal().isHealthy()).isFalse();
+        assertThat(store.saved).isEmpty();
+        assertThat(found(store.load(), topic.partition(0))).isEqualTo(messages(3));
     }
 
     /** All data that a checkpoint covers must be durable by the time the checkpoint is saved. */

@@ -130,11 +130,38 @@ class JournalFilesTest {
     @Test
     void surplusSpareFilesAreDeleted() throws IOException {
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
-            submit(journal, 40, "c");
-            assertThat(named(".journal")).hasSizeGreaterThan(8);
-            journal.release(LogPosition.of(40));
+            submit(journal, 60, "c");
+            assertThat(named(".journal")).hasSizeGreaterThan(12);
+            journal.release(LogPosition.of(60));
+            assertThat(named(".spare")).hasSize(8);
+            journal.release(LogPosition.of(60));
         }
         assertThat(named(".journal")).hasSize(2);
+        assertThat(named(".spare")).hasSize(1);
+    }
+
+    @Test
+    void steadyLoadCreatesNoFurtherFiles() throws IOException {
+        try (FileJournal journal = JournalTrace.open(disk, 1)) {
+            submit(journal, 21, "c");
+            int files = disk.files().size();
+            for (int applied = 21; applied <= 81; applied += 20) {
+                journal.release(LogPosition.of(applied));
+                assertThat(disk.files()).hasSize(files);
+                submit(journal, 20, "c");
+                assertThat(disk.files()).hasSize(files);
+            }
+        }
+        assertThat(replay(disk, 81)).hasSize(20);
+    }
+
+    @Test
+    void nearlyFullDiskKeepsOneSpareFile() throws IOException {
+        disk.setCapacity(100 << 10);
+        try (FileJournal journal = JournalTrace.open(disk, 1)) {
+            submit(journal, 40, "c");
+            journal.release(LogPosition.of(40));
+        }
         assertThat(named(".spare")).hasSize(1);
     }
 

@@ -62,6 +62,7 @@ public final class ChaosRun {
         // a journal roll or the deletion of segments.
         this.options = ServerOptions.in(directory)
                 .with("mq.checkpoint.interval", "300ms")
+                .with("mq.checkpoint.journal-bytes", "1MiB")
                 .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")
                 .with("mq.journal.file-bytes", "2MiB")
                 .with("mq.storage.segment-bytes", "1MiB")

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -155,10 +156,10 @@ public final class BrokerMaintenance {
     }
 
     /** Schedules all tasks. They run until the scheduler is shut down. */
-    public void startOn(ScheduledExecutorService scheduler) {
+    public void startOn(ScheduledExecutorService scheduler, Executor fsyncs) {
         repeat(scheduler, "disk space check", TICK, diskSpace::refresh);
         for (Shard shard : shards.all()) {
-            repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data()));
+            repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data(), fsyncs));
         }
         if (shards.count() > 1) {
             repeat(scheduler, "topic propagation", TICK, propagator::reconcile);
@@ -197,13 +198,15 @@ public final class BrokerMaintenance {
         new AlignedTask(guarded, interval, System::nanoTime).startOn(scheduler);
     }
 
-    private void checkpointIfDue(ShardData data) throws IOException {
+    private void checkpointIfDue(ShardData data, Executor fsyncs) throws IOException {
+        boolean isBehind = data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes;
         boolean isDue = data.checkpointer().ageNanos() >= schedule.checkpointInterval.toNanos()
-                || data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes
+                || isBehind
                 || data.checkpointer().isCheckpointRequested();
         if (isDue && data.journal().isHealthy()) {
             long start = nanoClock.getAsLong();
-            if (data.checkpoint()) {
+            // Sequential fsyncs delay publishes least, but with many partitions they cannot keep up with a heavy load.
+            if (data.checkpointer().checkpoint(data.journal(), isBehind ? fsyncs : Runnable::run)) {
                 listener.checkpointed(nanoClock.getAsLong() - start);
             }
         }

@@ -6,9 +6,11 @@ import io.mq.core.memory.ReadPool;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param sampler samples the statistics for the overview
  * @param search searches topics and queues, so that this does not delay consumers
  * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
+ * @param fsyncs fsyncs partitions in parallel for a checkpoint; it has threads only under a heavy load
  * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
 public record BrokerThreads(
@@ -30,6 +33,7 @@ public record BrokerThreads(
         ScheduledExecutorService sampler,
         ExecutorService search,
         ScheduledExecutorService tail,
+        ExecutorService fsyncs,
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
 
@@ -45,6 +49,8 @@ public record BrokerThreads(
      */
     private static final int SEARCH_THREADS = 2;
 
+    private static final int FSYNC_THREADS = 8;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     public static BrokerThreads start(int deliveryThreads, MemoryAccount largeReads) {
@@ -52,12 +58,16 @@ public record BrokerThreads(
                 new ScheduledThreadPoolExecutor(MAINTENANCE_THREADS, named("mq-maintenance"));
         maintenance.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         maintenance.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        ThreadPoolExecutor fsyncs = new ThreadPoolExecutor(
+                FSYNC_THREADS, FSYNC_THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named("mq-fsync"));
+        fsyncs.allowCoreThreadTimeOut(true);
         return new BrokerThreads(
                 new ReadPool(deliveryThreads, named("mq-delivery"), largeReads),
                 maintenance,
                 Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
                 new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
+                fsyncs,
                 Executors.newSingleThreadExecutor(named("mq-journal-files")),
                 named("mq-journal"));
     }
@@ -86,6 +96,7 @@ public record BrokerThreads(
     public void stop() {
         stopMaintenance();
         stop(delivery);
+        stop(fsyncs);
         stop(journalFiles);
     }
 
