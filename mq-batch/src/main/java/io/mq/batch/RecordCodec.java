@@ -386,7 +386,12 @@ public final class RecordCodec {
     private static void putBytes(ByteBuffer target, int tag, ByteBuffer content) {
         Varint.put(target, tag);
         Varint.put(target, content.remaining());
-        target.put(content.duplicate());
+        if (content.hasArray()) {
+            // On Java 17, put(ByteBuffer) spends longer on its checks than on copying a small payload.
+            target.put(content.array(), content.arrayOffset() + content.position(), content.remaining());
+        } else {
+            target.put(content.duplicate());
+        }
     }
 
     private static void putString(ByteBuffer target, int tag, String content) {
@@ -397,7 +402,9 @@ public final class RecordCodec {
     }
 
     private static String utf8(ByteBuffer bytes) {
-        return StandardCharsets.UTF_8.decode(bytes).toString();
+        byte[] text = new byte[bytes.remaining()];
+        bytes.get(text);
+        return new String(text, StandardCharsets.UTF_8);
     }
 
     /**

@@ -13,8 +13,11 @@ public final class Slices {
      */
     @SuppressWarnings("ByteBufferBackingArray") // Only the length of the backing array is used.
     public static ByteBuffer detach(ByteBuffer slice, int wastedBytesMax) {
-        return slice.hasArray() && slice.array().length - slice.remaining() <= wastedBytesMax
-                ? slice.duplicate()
-                : ByteBuffer.allocate(slice.remaining()).put(slice.duplicate()).flip();
+        if (slice.hasArray() && slice.array().length - slice.remaining() <= wastedBytesMax) {
+            return slice.duplicate();
+        }
+        byte[] copy = new byte[slice.remaining()];
+        slice.get(slice.position(), copy);
+        return ByteBuffer.wrap(copy);
     }
 }

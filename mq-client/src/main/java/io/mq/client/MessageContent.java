@@ -3,6 +3,7 @@ package io.mq.client;
 import com.google.protobuf.ByteString;
 import io.mq.client.internal.support.Fields;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ public sealed class MessageContent permits LeasedMessage {
         this.messageId = proto.getMessageId();
         this.payload = proto.getPayload();
         this.key = Fields.optional(proto.hasKey(), proto.getKey());
-        this.headers = proto.getHeadersMap();
+        this.headers = proto.getHeadersCount() == 0 ? Collections.emptyMap() : proto.getHeadersMap();
     }
 
     MessageContent(io.mq.proto.Record proto) {

@@ -19,6 +19,7 @@ import io.mq.proto.Failed;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PublishBatchRequest;
+import io.mq.proto.ReceiveRequest;
 import io.mq.proto.Record;
 import io.mq.proto.RecordBatch;
 import io.mq.proto.TopicConfig;
@@ -182,6 +183,20 @@ class UnreadableRecordsTest {
         assertThat(tail.awaitTexts(4)).endsWith("live");
         await().until(() -> counters().unreadableMessages() == 6);
         assertThat(counters().deliveredMessages()).isEqualTo(4);
+    }
+
+    @Test
+    void queueGroupSkipsUnreadableRecords() {
+        store();
+        ReceiveRequest request = ReceiveRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .setMessagesMax(10)
+                .build();
+
+        assertThat(server.queue().receive(request).getMessagesList())
+                .extracting(Requests::text)
+                .isEqualTo(READABLE);
     }
 
     @Test

@@ -14,13 +14,17 @@ final class KeyOrder {
 
     private final Slots slots;
     private final ShrinkingMap<Long, KeyChain> byKey = new ShrinkingMap<>();
-    private final ShrinkingMap<Long, Integer> heldByMember = new ShrinkingMap<>();
+    private final ShrinkingMap<Long, LeaseCount> heldByMember = new ShrinkingMap<>();
 
     /** The parked and dead messages that have returned. Node-local, and null until a selector needs them. */
     private RecentOffsets revived;
 
     /** Like {@link #revived}, but also has the messages that returned after a failed attempt. */
     private RecentOffsets revivedOrRetried;
+
+    private static final class LeaseCount {
+        int value;
+    }
 
     /** A linked list of the slots that share a key, in offset order. */
     private static final class KeyChain {
@@ -134,11 +138,14 @@ final class KeyOrder {
             return;
         }
         long member = slot.hold.lease().memberId();
-        int held = heldBy(member) + sign;
-        if (held == 0) {
-            heldByMember.remove(member);
-        } else {
+        LeaseCount held = heldByMember.get(member);
+        if (held == null) {
+            held = new LeaseCount();
             heldByMember.put(member, held);
+        }
+        held.value += sign;
+        if (held.value == 0) {
+            heldByMember.remove(member);
         }
         if (slot.key != Slot.NO_KEY) {
             byKey.get(slot.key).leased += sign;
@@ -231,7 +238,8 @@ final class KeyOrder {
     }
 
     int heldBy(long memberId) {
-        return Objects.requireNonNullElse(heldByMember.get(memberId), 0);
+        LeaseCount held = heldByMember.get(memberId);
+        return held == null ? 0 : held.value;
     }
 
     long heapBytes() {

@@ -13,6 +13,9 @@ final class SharedValues<T> {
     private final ToIntFunction<T> heapBytesOf;
     private long heapBytes;
 
+    /** Saves hashing, because consecutive slots usually share a value. May be null. */
+    private Use<T> recent;
+
     private static final class Use<T> {
         final T value;
         int count;
@@ -28,7 +31,7 @@ final class SharedValues<T> {
 
     /** Returns the shared instance that equals the value, and increments its reference count. */
     T acquire(T value) {
-        Use<T> use = uses.get(value);
+        Use<T> use = useOf(value);
         if (use == null) {
             use = new Use<>(value);
             uses.put(value, use);
@@ -39,10 +42,18 @@ final class SharedValues<T> {
     }
 
     void release(T value) {
-        if (--uses.get(value).count == 0) {
+        if (--useOf(value).count == 0) {
+            recent = null;
             uses.remove(value);
             heapBytes -= ENTRY_HEAP_BYTES + heapBytesOf.applyAsInt(value);
         }
+    }
+
+    private Use<T> useOf(T value) {
+        if (recent == null || recent.value != value) {
+            recent = uses.get(value);
+        }
+        return recent;
     }
 
     long heapBytes() {

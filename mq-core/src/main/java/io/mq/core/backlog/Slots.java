@@ -75,8 +75,11 @@ final class Slots {
 
         /** Returns the index of the first slot at or after an offset. */
         int indexOf(long offset) {
+            if (slots.isEmpty() || slots.get(slots.size() - 1).offset < offset) {
+                return slots.size();
+            }
             // Fast path: if messages were settled in order, the page has no gaps and the index can be computed.
-            long guess = slots.isEmpty() ? -1 : offset - slots.get(0).offset;
+            long guess = offset - slots.get(0).offset;
             if (guess >= 0 && guess < slots.size() && slots.get((int) guess).offset == offset) {
                 return (int) guess;
             }
@@ -105,7 +108,11 @@ final class Slots {
     void add(Slot slot, MessageAttributes attributes) {
         size++;
         replaceAttributes(slot, attributes);
-        Page page = pages.computeIfAbsent(slot.offset / PAGE_OFFSETS, Page::new);
+        Page page = pageOf(slot.offset);
+        if (page == null) {
+            page = new Page(slot.offset / PAGE_OFFSETS);
+            pages.put(page.number, page);
+        }
         page.slots.add(page.indexOf(slot.offset), slot);
         enter(page, slot);
     }

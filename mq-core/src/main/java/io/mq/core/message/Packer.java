@@ -50,18 +50,16 @@ public final class Packer {
 
     public Packer add(long number) {
         long rest = number << 1 ^ number >> 63;
+        if (target == null) {
+            int bits = Long.SIZE - Long.numberOfLeadingZeros(rest | 1);
+            size += (bits + 6) / 7;
+            return this;
+        }
         for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
-            put(rest | 0x80);
+            target.put((byte) (rest | 0x80));
         }
-        put(rest);
+        target.put((byte) rest);
         return this;
-    }
-
-    private void put(long lowestByte) {
-        size++;
-        if (target != null) {
-            target.put((byte) lowestByte);
-        }
     }
 
     public Packer add(boolean flag) {
@@ -83,8 +81,9 @@ public final class Packer {
 
     public Packer add(ByteBuffer bytes) {
         add(bytes.remaining());
-        size += bytes.remaining();
-        if (target != null) {
+        if (target == null) {
+            size += bytes.remaining();
+        } else {
             target.put(bytes.duplicate());
         }
         return this;

@@ -131,13 +131,13 @@ final class Intake {
     private Admission read(Topic topic, QueueId queue, long from, int count) {
         Filter filter = state.filter(queue.group());
         MessageDigest digest = sha256();
-        List<Arrival> arrivals = new ArrayList<>();
+        List<Arrival> arrivals = new ArrayList<>(count);
         long offset = from;
         for (long bytes = 0; offset < from + count && bytes < READ_BYTES_MAX; offset++) {
             Place place = new Place(queue.partition(), offset);
             Optional<Stored> stored;
             try {
-                stored = records.find(place);
+                stored = records.peek(place);
             } catch (SegmentNotCachedException miss) {
                 if (offset == from) {
                     throw miss;

@@ -6,6 +6,7 @@ import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -26,6 +27,7 @@ public final class LeasedBatch {
     private final Topic topic;
     private final Duration lease;
     private final List<Share> shares;
+    private final int bytes;
     private final Runnable permissionCheck;
 
     /** The messages granted by one lease in one partition. */
@@ -46,6 +48,7 @@ public final class LeasedBatch {
         this.topic = topic;
         this.lease = lease;
         this.shares = List.copyOf(shares);
+        this.bytes = shares.stream().mapToInt(Share::bytes).sum();
         this.permissionCheck = permissionCheck;
     }
 
@@ -58,7 +61,7 @@ public final class LeasedBatch {
     }
 
     public int bytes() {
-        return shares.stream().mapToInt(Share::bytes).sum();
+        return bytes;
     }
 
     /**
@@ -82,7 +85,7 @@ public final class LeasedBatch {
 
     private CompletableFuture<List<LeasedMessage>> read() {
         permissionCheck.run();
-        List<LeasedMessage> messages = new ArrayList<>();
+        List<LeasedMessage> messages = new ArrayList<>(count());
         CompletableFuture<?>[] releases =
                 shares.stream().map(share -> read(share, messages)).toArray(CompletableFuture[]::new);
         if (!messages.isEmpty()) {
@@ -97,6 +100,7 @@ public final class LeasedBatch {
     private CompletableFuture<?> read(Share share, List<LeasedMessage> messages) {
         Filter filter = context.state().filter(share.queue.group());
         PartitionId partition = share.queue.partition();
+        String tokenSuffix = Token.suffixOf(share.leaseId);
         List<MessageSettlement> dropped = new ArrayList<>();
         // A message that was damaged when it entered the backlog has a recorded size of 0, so it did not count towards
         // the lease's byte limit. If its file has been restored since, it is readable and may be large. Add up the real
@@ -109,9 +113,7 @@ public final class LeasedBatch {
             }
             Optional<Record> record;
             try {
-                record = context.records()
-                        .content(topic, each.content())
-                        .or(() -> readMoved(share.queue, each.offset()));
+                record = readContent(share.queue, each);
             } catch (SegmentNotCachedException miss) {
                 // Release the later messages too, because they may have the same key.
                 dropped.addAll(share.released().subList(share.granted.indexOf(each), share.granted.size()));
@@ -121,21 +123,27 @@ public final class LeasedBatch {
                 dropped.add(DamageReport.park(each.offset(), share.leaseId));
                 continue;
             }
-            unsizedBytes += each.bytes() == 0 ? record.map(Record::sizeInBytes).orElse(0) : 0;
-            Optional<QueuedRecord> message = record.map(found -> new QueuedRecord(
-                    topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), found));
-            if (message.isPresent() && message.get().matches(filter, each.attempt())) {
-                messages.add(new LeasedMessage(
-                        message.get(), each.attempt(), new Token(partition, each.offset(), share.leaseId).toString()));
+            if (record.isEmpty()) {
+                dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.MISS));
+                continue;
+            }
+            unsizedBytes += each.bytes() == 0 ? record.get().sizeInBytes() : 0;
+            QueuedRecord message = new QueuedRecord(
+                    topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), record.get());
+            if (message.matches(filter, each.attempt())) {
+                String id = MessageId.of(partition, each.offset());
+                messages.add(new LeasedMessage(message, each.attempt(), id, id + tokenSuffix));
             } else {
-                dropped.add(new MessageSettlement(
-                        each.offset(),
-                        share.leaseId,
-                        record.isPresent() ? SettlementAction.FILTER : SettlementAction.MISS));
+                dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.FILTER));
             }
         }
         context.settleInBackground(topic, share.queue, dropped);
         return CompletableFuture.completedFuture(null);
+    }
+
+    private Optional<Record> readContent(QueueId queue, Granted granted) {
+        Optional<Record> record = context.records().content(topic, granted.content());
+        return record.isPresent() ? record : readMoved(queue, granted.offset());
     }
 
     /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */

@@ -5,4 +5,4 @@ package io.mq.core.queue;
  *
  * @param attempt the delivery attempt, starting at 1
  */
-public record LeasedMessage(QueuedRecord message, int attempt, String token) {}
+public record LeasedMessage(QueuedRecord message, int attempt, String messageId, String token) {}

@@ -29,7 +29,9 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
         NACK,
         REJECT,
         RENEW,
-        PARK
+        PARK;
+
+        private final SettlementAction stored = SettlementAction.valueOf(name());
     }
 
     /**
@@ -50,18 +52,22 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the delay is out of range or not allowed for the action
      */
     MessageSettlement toMessageSettlement(Token parsed) {
-        Optional<Duration> checked = delay.filter(given -> action == Action.NACK || !given.isZero())
-                .map(given -> switch (action) {
-                    case NACK -> Due.requireDelay("delay", given);
-                    case RENEW -> GroupSettings.requireLease("delay", given);
-                    case ACK, RELEASE, REJECT, PARK ->
-                        throw Bounds.invalid("delay", "applies only to nack and renew; omit it");
-                });
         return new MessageSettlement(
                 parsed.offset(),
                 parsed.leaseId(),
-                SettlementAction.valueOf(action.name()),
-                checked,
+                action.stored,
+                delay.isPresent() ? checkDelay(delay.get()) : delay,
                 Packer.asStored(reason, REASON_CHARS_MAX));
+    }
+
+    private Optional<Duration> checkDelay(Duration given) {
+        if (given.isZero() && action != Action.NACK) {
+            return Optional.empty();
+        }
+        return switch (action) {
+            case NACK -> Optional.of(Due.requireDelay("delay", given));
+            case RENEW -> Optional.of(GroupSettings.requireLease("delay", given));
+            case ACK, RELEASE, REJECT, PARK -> throw Bounds.invalid("delay", "applies only to nack and renew; omit it");
+        };
     }
 }

@@ -101,11 +101,27 @@ final class StoredRecords {
      * @throws SegmentNotCachedException if the record must be downloaded from tiered storage first
      */
     Optional<Stored> find(Place place) {
-        // ReadPool.admit may block until memory is free. Look the cached batch up again afterwards instead of keeping
-        // it in a variable, so that the GC can free the batch during the wait.
-        ReadPool.admit(findCached(place).map(Batch::uncompressedSize).orElse(0));
-        Optional<Batch> batch = findCached(place).or(() -> read(place));
-        return batch.filter(found -> !found.records.isEmpty()).flatMap(found -> decode(found, place));
+        return find(place, true);
+    }
+
+    /** Like {@link #find}, but saves a copy. Do not keep the record, because it holds its whole batch in memory. */
+    Optional<Stored> peek(Place place) {
+        return find(place, false);
+    }
+
+    private Optional<Stored> find(Place place, boolean isDetached) {
+        Batch batch = findCached(place);
+        if (batch != null && batch.uncompressedSize > ReadPool.LARGE_BYTES) {
+            // ReadPool.admit may block until memory is free. Let the GC free the batch during the wait.
+            int size = batch.uncompressedSize;
+            batch = null;
+            ReadPool.admit(size);
+            batch = findCached(place);
+        }
+        if (batch == null) {
+            batch = read(place).orElse(null);
+        }
+        return batch == null || batch.records.isEmpty() ? Optional.empty() : decode(batch, place, isDetached);
     }
 
     /** Throws {@link SegmentNotCachedException} if a record must be downloaded. Reads only tiered records. */
@@ -124,9 +140,8 @@ final class StoredRecords {
 
     /** Reads the record of a queued message. If the record is a dead letter, the dead-letter headers are removed. */
     Optional<Record> content(Topic topic, Place place) {
-        return find(place)
-                .map(Stored::record)
-                .map(record -> place.log().topicId() == topic.id() ? record : DeadLetter.contentOf(record));
+        Optional<Record> record = find(place).map(Stored::record);
+        return place.log().topicId() == topic.id() ? record : record.map(DeadLetter::contentOf);
     }
 
     /** Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it. */
@@ -167,11 +182,14 @@ final class StoredRecords {
         }
     }
 
-    private Optional<Stored> decode(Batch batch, Place place) {
+    private Optional<Stored> decode(Batch batch, Place place, boolean isDetached) {
         ByteBuffer bytes = batch.records.get((int) (place.offset() - batch.first.offset()));
         try {
-            RecordCodec.requireReadable(bytes.duplicate());
-            Record record = RecordCodec.decodeCompactly(Slices.detach(bytes, bytes.remaining()));
+            Record record = RecordCodec.decodeCompactly(isDetached ? Slices.detach(bytes, bytes.remaining()) : bytes);
+            if (!record.headers().isEmpty()) {
+                // Decoding has checked everything except that the headers are valid UTF-8.
+                RecordCodec.requireReadable(bytes.duplicate());
+            }
             return Optional.of(new Stored(record, bytes.remaining() + record.headerOverheadBytes(), batch.appendedAt));
         } catch (InvalidBatchException e) {
             state.topic(place.log().topicId())
@@ -268,14 +286,14 @@ final class StoredRecords {
         }
     }
 
-    private Optional<Batch> findCached(Place place) {
-        Batch last = recent;
-        if (last != null && last.has(place)) {
-            return Optional.of(last);
+    /** Returns the cached batch that contains a record, or null. */
+    private Batch findCached(Place place) {
+        Batch batch = recent;
+        if (batch == null || !batch.has(place)) {
+            batch = lookUp(place).orElse(null);
+            recent = batch;
         }
-        Optional<Batch> found = lookUp(place);
-        recent = found.orElse(null);
-        return found;
+        return batch;
     }
 
     private synchronized Optional<Batch> lookUp(Place place) {

@@ -35,8 +35,13 @@ public record Token(PartitionId partition, long offset, long leaseId) {
                 "token", "must be the token of a message received from topic '%s'".formatted(topic.name()));
     }
 
+    /** Returns the text that follows the message id in all tokens of a lease. */
+    static String suffixOf(long leaseId) {
+        return "-" + Long.toHexString(leaseId);
+    }
+
     @Override
     public String toString() {
-        return MessageId.of(partition, offset) + "-" + Long.toHexString(leaseId);
+        return MessageId.of(partition, offset) + suffixOf(leaseId);
     }
 }

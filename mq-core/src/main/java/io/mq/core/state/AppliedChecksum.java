@@ -85,11 +85,14 @@ public final class AppliedChecksum implements StatePart {
         } else if (result instanceof TransactionResult transaction) {
             addResult(transaction.status());
             transaction.batches().forEach(batch -> addResult(batch.baseOffset()));
-        } else if (result instanceof List<?> list) {
-            resultsHash = mix(resultsHash, list.size());
-            list.forEach(this::addResult);
         } else if (result instanceof Optional<?> optional) {
             addResult(optional.orElse(null));
+        } else if (result instanceof Enum<?> constant) {
+            resultsHash = mix(resultsHash, constant.name().hashCode());
+        } else if (result instanceof List<?> list) {
+            // Tested late, because a failed test for an interface is slow.
+            resultsHash = mix(resultsHash, list.size());
+            list.forEach(this::addResult);
         } else {
             resultsHash = mix(resultsHash, numberOf(result));
         }
@@ -105,7 +108,7 @@ public final class AppliedChecksum implements StatePart {
         } else if (result instanceof Advanced advanced) {
             return advanced.logStart();
         }
-        return result instanceof Enum<?> constant ? constant.name().hashCode() : 0;
+        return 0;
     }
 
     void addRejection() {

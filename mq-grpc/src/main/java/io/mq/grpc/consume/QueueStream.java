@@ -12,6 +12,7 @@ import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.QueueMessages;
 import io.mq.grpc.wire.RawResponse;
+import io.mq.grpc.wire.WorkerResponses;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -122,12 +123,12 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         CompletableFuture<?> answered = QueueMessages.settle(
                         session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
                 .whenCompleteAsync(
-                        (settled, failure) -> {
+                        (results, failure) -> {
                             settling -= weight;
                             if (failure != null) {
                                 fail(failure);
                             } else if (!hasEnded()) {
-                                sendResponse(ConsumeResponse.newBuilder().setSettled(settled));
+                                call.onNext(WorkerResponses.settled(settlements, results));
                                 unread += call.isReady() ? 0 : weight;
                                 completeIfSettled();
                                 requestNext();
@@ -204,16 +205,19 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     @Override
-    void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
-        if (!messages.isEmpty()) {
-            long bytes = messages.stream()
-                    .mapToLong(leased -> leased.message().record().sizeInBytes())
-                    .sum();
-            credit.take(messages.size(), bytes);
-            sendResponse(ConsumeResponse.newBuilder()
-                    .setLeased(QueueMessages.toProto(messages, leasedBatch.lease()).toBuilder()
-                            .setCreditBytes(bytes)));
+    Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+        int count = messages.size();
+        if (count == 0) {
+            return () -> {};
         }
+        long bytes = messages.stream()
+                .mapToLong(leased -> leased.message().record().sizeInBytes())
+                .sum();
+        RawResponse response = WorkerResponses.leased(messages, leasedBatch.lease(), bytes);
+        return () -> {
+            credit.take(count, bytes);
+            call.onNext(response);
+        };
     }
 
     @Override

@@ -48,7 +48,7 @@ public final class QueueSubscriber extends WorkerCall<Message> {
     }
 
     @Override
-    void send(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
-        messages.forEach(message -> call.onNext(QueueMessages.toProto(message)));
+    Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+        return () -> messages.forEach(message -> call.onNext(QueueMessages.toProto(message)));
     }
 }

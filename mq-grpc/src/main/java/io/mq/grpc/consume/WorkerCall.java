@@ -50,6 +50,8 @@ abstract class WorkerCall<A> implements Worker {
     private boolean isDraining;
     private String topic = "";
 
+    private record Encoded(int count, Runnable send) {}
+
     WorkerCall(
             Session authenticated,
             ServerCallStreamObserver<A> call,
@@ -67,7 +69,8 @@ abstract class WorkerCall<A> implements Worker {
     /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
 
-    abstract void send(List<LeasedMessage> messages, LeasedBatch leasedBatch);
+    /** Encodes messages on any thread, and returns the action that sends them on the event loop. */
+    abstract Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch);
 
     /** Called when the worker has joined the group, before the first message is sent. */
     void joined(Membership member) {}
@@ -171,22 +174,23 @@ abstract class WorkerCall<A> implements Worker {
         }
         var unused = leasedBatch
                 .open()
+                .thenApply(messages -> new Encoded(messages.size(), encode(messages, leasedBatch)))
                 .whenCompleteAsync(
-                        (messages, failure) -> {
+                        (encoded, failure) -> {
                             if (failure != null) {
                                 fail(failure);
                             } else if (hasEnded()) {
                                 leasedBatch.release();
                             } else {
-                                deliver(messages, leasedBatch);
+                                deliver(encoded, leasedBatch);
                             }
                         },
                         loop);
     }
 
-    private void deliver(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
-        outbound.send(() -> send(messages, leasedBatch));
-        throttle.sent(topic, messages.size(), leasedBatch.bytes());
+    private void deliver(Encoded encoded, LeasedBatch leasedBatch) {
+        outbound.send(encoded.send);
+        throttle.sent(topic, encoded.count, leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
         // before this batch, and lease too many messages.
         updateCapacity();

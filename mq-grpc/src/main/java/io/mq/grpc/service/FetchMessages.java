@@ -5,9 +5,9 @@ import io.mq.core.broker.fetch.FetchedBatches;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.grpc.flow.FrameSize;
+import io.mq.grpc.wire.EncodedMessage;
 import io.mq.grpc.wire.RawResponse;
 import io.mq.grpc.wire.RecordMessages;
-import io.mq.grpc.wire.StoredBatches;
 import io.mq.grpc.wire.Times;
 import io.mq.proto.FetchRequest;
 import io.mq.proto.FetchResponse;
@@ -61,7 +61,7 @@ final class FetchMessages {
     }
 
     static RawResponse toProto(FetchedBatches fetched) {
-        return () -> StoredBatches.message(fetched.batches(), out -> {
+        return () -> EncodedMessage.message(fetched.batches(), out -> {
             out.writeInt64(FetchResponse.START_OFFSET_FIELD_NUMBER, fetched.start());
             out.writeInt64(FetchResponse.END_OFFSET_FIELD_NUMBER, fetched.end());
         });

@@ -59,11 +59,12 @@ public final class QueueCalls {
                 MessageQueueServiceGrpc.getSettleMethod(),
                 unaryHandler(
                         (session, request) -> QueueMessages.settle(
-                                session,
-                                request.getTopic(),
-                                request.getConsumerGroup(),
-                                request.getSettlementsList(),
-                                responses.loop()),
+                                        session,
+                                        request.getTopic(),
+                                        request.getConsumerGroup(),
+                                        request.getSettlementsList(),
+                                        responses.loop())
+                                .thenApply(results -> QueueMessages.toProto(request.getSettlementsList(), results)),
                         Function.<SettleResponse>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),

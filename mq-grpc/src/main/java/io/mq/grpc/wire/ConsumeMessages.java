@@ -101,7 +101,7 @@ public final class ConsumeMessages {
 
     public static RawResponse batches(PartitionSlice slice) {
         ByteBuffer bytes = slice.bytes();
-        return () -> StoredBatches.field(ConsumeResponse.BATCHES_FIELD_NUMBER, bytes, out -> {
+        return () -> EncodedMessage.field(ConsumeResponse.BATCHES_FIELD_NUMBER, bytes, out -> {
             out.writeString(Batches.TOPIC_FIELD_NUMBER, slice.topic().name());
             out.writeInt32(Batches.PARTITION_FIELD_NUMBER, slice.partition().partition());
             out.writeInt64(Batches.GENERATION_FIELD_NUMBER, slice.generation());

@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 
 /** Converts the requests and responses of queue group workers. */
 public final class QueueMessages {
+    private static final Settlement.Action[] ACTIONS = Settlement.Action.values();
+
     private QueueMessages() {}
 
     public static WorkRequest request(ReceiveRequest request, String client) {
@@ -78,7 +80,7 @@ public final class QueueMessages {
                 .setTimestamp(Times.toProto(message.appendTime()));
     }
 
-    public static CompletableFuture<SettleResponse> settle(
+    public static CompletableFuture<List<Settlement.Result>> settle(
             Session session, String topic, String group, List<io.mq.proto.Settlement> requested, Executor loop) {
         Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
         List<Settlement> valid = new ArrayList<>(requested.size());
@@ -96,7 +98,7 @@ public final class QueueMessages {
                         settled -> {
                             Iterator<Settlement.Result> next = settled.iterator();
                             Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
-                            return toProto(requested, Arrays.asList(results));
+                            return Arrays.asList(results);
                         },
                         loop);
     }
@@ -104,12 +106,12 @@ public final class QueueMessages {
     private static Settlement settlement(io.mq.proto.Settlement requested) {
         return new Settlement(
                 requested.getToken(),
-                constant("action", requested.getAction(), Settlement.Action.values()),
+                constant("action", requested.getAction(), ACTIONS),
                 Times.optional("delay", requested.hasDelay(), requested.getDelay()),
                 requested.getReason());
     }
 
-    private static SettleResponse toProto(List<io.mq.proto.Settlement> requested, List<Settlement.Result> results) {
+    public static SettleResponse toProto(List<io.mq.proto.Settlement> requested, List<Settlement.Result> results) {
         SettleResponse.Builder response = SettleResponse.newBuilder();
         for (int i = 0; i < results.size(); i++) {
             SettleResult.Builder result = SettleResult.newBuilder()

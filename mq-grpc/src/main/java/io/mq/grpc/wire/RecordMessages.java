@@ -158,8 +158,9 @@ public final class RecordMessages {
     }
 
     public static Message.Builder content(Record record) {
-        Message.Builder content = Message.newBuilder().setPayload(ByteString.copyFrom(record.payload()));
-        record.key().ifPresent(key -> content.setKey(ByteString.copyFrom(key)));
+        Message.Builder content = Message.newBuilder()
+                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
+        record.key().ifPresent(key -> content.setKey(ByteString.copyFrom(key.duplicate())));
         if (record.headers() instanceof EncodedHeaders encoded) {
             return content.setUnknownFields(asField(encoded));
         }

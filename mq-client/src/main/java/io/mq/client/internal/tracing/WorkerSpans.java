@@ -52,7 +52,8 @@ final class WorkerSpans {
     }
 
     void settled(LeasedMessage message, DeliveryState state, MqException failure) {
-        Span span = settling.remove(message);
+        // Without tracing, the map is empty, and computing the message's identity hash would be wasted.
+        Span span = settling.isEmpty() ? null : settling.remove(message);
         if (span != null) {
             if (state != null) {
                 span.setAttribute("messaging.mq.message.state", state.name());

@@ -62,6 +62,9 @@ public final class Lease {
      */
     boolean settlementSent;
 
+    /** Whether the {@link Settler} will put this lease in a frame. */
+    boolean isAwaitingFrame;
+
     /** Whether the server may have applied the settlement although no response confirmed it. */
     boolean outcomeUnknown;
 
@@ -94,6 +97,17 @@ public final class Lease {
         this.firstOfResponse = firstOfResponse;
         this.length = length;
         this.endNanos = nowNanos + length.toNanos();
+    }
+
+    /** Cheaper than the identity hash, whose first use is a call into the JVM. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(number);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other;
     }
 
     public void recordFailure(Throwable failure) {

@@ -13,15 +13,15 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.Settlements;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost.
@@ -56,11 +56,20 @@ final class Settler {
 
     /** The settlements and renewals that wait to be sent for one partition. */
     private final class PendingSettlements {
-        final NavigableSet<Lease> waiting = new TreeSet<>(Comparator.comparingLong(lease -> lease.number));
+        /** Sorted only when a frame is built, which is cheap because leases mostly finish in order. */
+        final List<Lease> waiting = new ArrayList<>();
+
         final Backoff retry = connection.backoff();
 
         /** Whether the partition has a frame in flight or is waiting for a retry backoff. */
         boolean busy;
+
+        void add(Lease lease) {
+            if (!lease.isAwaitingFrame) {
+                lease.isAwaitingFrame = true;
+                waiting.add(lease);
+            }
+        }
     }
 
     private record Frame(PendingSettlements queue, List<Lease> leases, Settlements settlements, long sentNanos) {
@@ -99,7 +108,7 @@ final class Settler {
     void add(Lease lease) {
         PendingSettlements queue =
                 queuesByPartition.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
-        queue.waiting.add(lease);
+        queue.add(lease);
         if (!queue.busy) {
             due.add(queue);
         }
@@ -129,15 +138,19 @@ final class Settler {
     private static Frame nextFrame(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
         List<Settlement> settlements = new ArrayList<>();
+        queue.waiting.sort(Comparator.comparingLong(lease -> lease.number));
+        Deque<Lease> waiting = new ArrayDeque<>(queue.waiting);
         int bytes = 0;
-        while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
-            Lease lease = pollNext(queue.waiting);
+        while (!waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
+            Lease lease = pollNext(waiting);
+            lease.isAwaitingFrame = false;
             Settlement settlement = lease.toSettlement();
             int index = indexFor(lease, leases);
             leases.add(index, lease);
             settlements.add(index, settlement);
             bytes += settlement.getSerializedSize();
         }
+        queue.waiting.removeIf(lease -> !lease.isAwaitingFrame);
         queue.busy = true;
         return new Frame(
                 queue,
@@ -147,10 +160,10 @@ final class Settler {
     }
 
     /** Failures of keyed messages that need several frames also go newest first. */
-    private static Lease pollNext(NavigableSet<Lease> waiting) {
-        Lease oldest = waiting.first();
+    private static Lease pollNext(Deque<Lease> waiting) {
+        Lease oldest = waiting.getFirst();
         boolean revokesOthers = oldest.isReturning() && oldest.message.key().isPresent();
-        return revokesOthers && waiting.last().isReturning() ? waiting.pollLast() : waiting.pollFirst();
+        return revokesOthers && waiting.getLast().isReturning() ? waiting.pollLast() : waiting.pollFirst();
     }
 
     /**
@@ -218,7 +231,7 @@ final class Settler {
     private static void requeue(Frame frame, int index) {
         Lease lease = frame.leases.get(index);
         lease.outcomeUnknown |= !frame.isRenewal(index);
-        frame.queue.waiting.add(lease);
+        frame.queue.add(lease);
     }
 
     private void free(PendingSettlements queue) {

@@ -15,40 +15,41 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Streams a protobuf message that consists of stored batches and a few other fields. Batches are stored on disk in the
- * wire format of {@code repeated RecordBatch batches = 1}, so they are copied to the socket without re-encoding.
+ * Streams a protobuf message that consists of the already encoded elements of a repeated field, and a few other fields.
+ * For example, batches are stored on disk in the wire format of {@code repeated RecordBatch batches = 1}, so they are
+ * copied to the socket without re-encoding.
  */
-public final class StoredBatches extends InputStream implements KnownLength, Drainable {
+public final class EncodedMessage extends InputStream implements KnownLength, Drainable {
 
     private final byte[] prefix;
-    private final ByteBuffer batches;
+    private final ByteBuffer elements;
     private final byte[] suffix;
     private InputStream content;
 
-    private StoredBatches(byte[] prefix, ByteBuffer batches, byte[] suffix) {
+    private EncodedMessage(byte[] prefix, ByteBuffer elements, byte[] suffix) {
         this.prefix = prefix;
-        this.batches = batches;
+        this.elements = elements;
         this.suffix = suffix;
     }
 
-    /** Writes the protobuf fields that accompany the batches. */
+    /** Writes the protobuf fields that accompany the elements. */
     public interface Fields {
         void writeTo(CodedOutputStream out) throws IOException;
     }
 
-    /** Returns a top-level message with the batches followed by the given fields. */
-    public static StoredBatches message(ByteBuffer batches, Fields suffix) {
-        return new StoredBatches(new byte[0], batches, encode(suffix));
+    /** Returns a top-level message with the elements followed by the given fields. */
+    public static EncodedMessage message(ByteBuffer elements, Fields suffix) {
+        return new EncodedMessage(new byte[0], elements, encode(suffix));
     }
 
     /** Like {@code message()}, but wraps the result in an outer protobuf message, as field {@code number}. */
-    static StoredBatches field(int number, ByteBuffer batches, Fields suffix) {
+    static EncodedMessage field(int number, ByteBuffer elements, Fields suffix) {
         byte[] rest = encode(suffix);
         byte[] prefix = encode(out -> {
             out.writeTag(number, 2);
-            out.writeUInt32NoTag(batches.remaining() + rest.length);
+            out.writeUInt32NoTag(elements.remaining() + rest.length);
         });
-        return new StoredBatches(prefix, batches, rest);
+        return new EncodedMessage(prefix, elements, rest);
     }
 
     private static byte[] encode(Fields fields) {
@@ -67,14 +68,14 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
     public int drainTo(OutputStream target) throws IOException {
         int size = available();
         target.write(prefix);
-        target.write(batches.array(), batches.arrayOffset() + batches.position(), batches.remaining());
+        target.write(elements.array(), elements.arrayOffset() + elements.position(), elements.remaining());
         target.write(suffix);
         return size;
     }
 
     @Override
     public int available() {
-        return prefix.length + batches.remaining() + suffix.length;
+        return prefix.length + elements.remaining() + suffix.length;
     }
 
     @Override
@@ -93,7 +94,7 @@ public final class StoredBatches extends InputStream implements KnownLength, Dra
             content = new SequenceInputStream(Collections.enumeration(List.of(
                     new ByteArrayInputStream(prefix),
                     new ByteArrayInputStream(
-                            batches.array(), batches.arrayOffset() + batches.position(), batches.remaining()),
+                            elements.array(), elements.arrayOffset() + elements.position(), elements.remaining()),
                     new ByteArrayInputStream(suffix))));
         }
         return content;
