@@ -13,7 +13,7 @@ final class SharedValues<T> {
     private final ToIntFunction<T> heapBytesOf;
     private long heapBytes;
 
-    /** Saves hashing, because consecutive slots usually share a value. May be null. */
+    /** The entry last looked up, or null. Avoids a hash lookup, because consecutive slots usually share a value. */
     private Use<T> recent;
 
     private static final class Use<T> {

@@ -121,7 +121,7 @@ public final class Checkpointer {
         }
         StateDelta delta = taken.get().delta;
         try {
-            force(delta, fsyncs);
+            SegmentFsync.force(delta, fsyncs);
         } catch (IOException e) {
             // After a failed fsync, the segments may have lost data that only the journal still holds. Fail the
             // journal, so that nothing more is acknowledged on this disk.
@@ -270,33 +270,11 @@ public final class Checkpointer {
         if (delta.isEmpty()) {
             return false;
         }
-        force(delta.get(), Runnable::run);
+        SegmentFsync.force(delta.get(), Runnable::run);
         save(delta.get());
         deletedTopics.deleteLeftovers(state);
         directory.deleteTree(directory.outgoing());
         return true;
-    }
-
-    /** Reports every failure as an {@link IOException}, because no later checkpoint would fsync these logs again. */
-    private static void force(StateDelta delta, Executor fsyncs) throws IOException {
-        try {
-            CompletableFuture.allOf(delta.files().changed().values().stream()
-                            .map(changed -> CompletableFuture.runAsync(() -> force(changed), fsyncs))
-                            .toArray(CompletableFuture[]::new))
-                    .join();
-        } catch (RuntimeException | Error e) {
-            throw e.getCause() instanceof IOException cause
-                    ? cause
-                    : new IOException("could not fsync the segments", e);
-        }
-    }
-
-    private static void force(ChangedLog changed) {
-        try {
-            changed.log().force();
-        } catch (IOException e) {
-            throw new CompletionException(e);
-        }
     }
 
     private void save(StateDelta taken) throws IOException {

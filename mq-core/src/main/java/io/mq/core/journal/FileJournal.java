@@ -83,8 +83,7 @@ public final class FileJournal extends QueuedJournal {
             RandomGenerator salts,
             boolean isRecycling)
             throws IOException {
-        JournalFiles files =
-                JournalFiles.open(disk, directory, config.fileBytes(), nextIndex, housekeeping, salts, isRecycling);
+        JournalFiles files = JournalFiles.open(disk, directory, config, nextIndex, housekeeping, salts, isRecycling);
         FileJournal journal = new FileJournal(config, stateMachine, listener, files, threads, nextIndex);
         journal.startThread();
         return journal;

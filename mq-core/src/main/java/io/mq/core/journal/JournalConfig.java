@@ -8,8 +8,10 @@ package io.mq.core.journal;
  * @param queueBytesMax the maximum total size of the queued commands; further commands are refused
  * @param placedBytesMin if a group commit appends at least this much to a partition, the batches are fsynced into the
  *     segment and only their headers are journaled
+ * @param freeBytesMin the free disk space below which publishing stops; spare files must not use it up
  */
-public record JournalConfig(int fileBytes, int groupCommitBytesMax, int queueBytesMax, int placedBytesMin) {
+public record JournalConfig(
+        int fileBytes, int groupCommitBytesMax, int queueBytesMax, int placedBytesMin, long freeBytesMin) {
 
     public JournalConfig {
         if (groupCommitBytesMax > fileBytes / 2) {

@@ -91,8 +91,8 @@ final class JournalDirectory {
         }
     }
 
-    boolean hasRoomFor(int files) throws IOException {
-        return disk.usableBytes(directory) / fileBytes >= files;
+    long usableBytes() throws IOException {
+        return disk.usableBytes(directory);
     }
 
     void deleteSpares() throws IOException {

@@ -32,9 +32,10 @@ final class JournalFiles implements Closeable {
     /** Enough for the files that a fully loaded node fills between two checkpoints. */
     private static final int SPARES_MAX = 8;
 
-    /** A disk that has room for fewer files than this keeps only one spare. */
+    /** Only one spare is kept if the disk has room for fewer files than this, not counting its reserve. */
     private static final int ROOM_FILES_MIN = 4 * SPARES_MAX;
 
+    private final JournalConfig config;
     private final JournalDirectory directory;
     private final Executor housekeeping;
     private final AtomicLong bytesWritten = new AtomicLong();
@@ -60,7 +61,13 @@ final class JournalFiles implements Closeable {
 
     private record FullFile(Path path, long lastIndex) {}
 
-    private JournalFiles(JournalDirectory directory, Executor housekeeping, JournalFile current, long lastIndex) {
+    private JournalFiles(
+            JournalConfig config,
+            JournalDirectory directory,
+            Executor housekeeping,
+            JournalFile current,
+            long lastIndex) {
+        this.config = config;
         this.directory = directory;
         this.housekeeping = housekeeping;
         this.current = current;
@@ -75,14 +82,14 @@ final class JournalFiles implements Closeable {
     static JournalFiles open(
             Disk disk,
             Path path,
-            int fileBytes,
+            JournalConfig config,
             long nextIndex,
             Executor housekeeping,
             RandomGenerator salts,
             boolean isRecycling)
             throws IOException {
         disk.createDirectories(path);
-        JournalDirectory directory = new JournalDirectory(disk, path, fileBytes, salts);
+        JournalDirectory directory = new JournalDirectory(disk, path, config.fileBytes(), salts);
         if (!isRecycling) {
             directory.deleteSpares();
         }
@@ -99,7 +106,7 @@ final class JournalFiles implements Closeable {
         } else {
             directory.deleteSpares();
         }
-        JournalFiles files = new JournalFiles(directory, housekeeping, current, nextIndex - 1);
+        JournalFiles files = new JournalFiles(config, directory, housekeeping, current, nextIndex - 1);
         files.hasDurableBlock = true;
         files.prepareNext();
         return files;
@@ -193,6 +200,7 @@ final class JournalFiles implements Closeable {
                     retire(file.path);
                     released++;
                 }
+                // One more, because the number of files varies with where in a file a checkpoint falls.
                 trimSpares(Math.min(released + 1, SPARES_MAX));
             }
         });
@@ -214,7 +222,8 @@ final class JournalFiles implements Closeable {
 
     private void trimSpares(int count) {
         try {
-            directory.trimSpares(directory.hasRoomFor(ROOM_FILES_MIN) ? count : 1);
+            long roomFiles = (directory.usableBytes() - config.freeBytesMin()) / config.fileBytes();
+            directory.trimSpares(roomFiles >= ROOM_FILES_MIN ? count : 1);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "Could not delete a spare journal file; the next checkpoint tries again", e);
         }

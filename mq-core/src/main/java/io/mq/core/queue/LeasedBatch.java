@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A batch of messages that are leased to a consumer but not yet read from disk. Deferring the read lets the sender
@@ -69,9 +70,14 @@ public final class LeasedBatch {
      * all messages are released. Messages that would have to wait for a download are released and omitted.
      */
     public CompletableFuture<List<LeasedMessage>> open() {
+        return open(Function.identity());
+    }
+
+    /** Like {@link #open()}, but converts the messages, usually on the thread that has read them. */
+    public <T> CompletableFuture<T> open(Function<List<LeasedMessage>, T> convert) {
         return CompletableFuture.completedFuture(null)
-                .thenComposeAsync(start -> read(), context.delivery()::execute)
-                .whenComplete((messages, failure) -> {
+                .thenComposeAsync(start -> read().thenApply(convert), context.delivery()::execute)
+                .whenComplete((converted, failure) -> {
                     if (failure != null) {
                         release();
                     }

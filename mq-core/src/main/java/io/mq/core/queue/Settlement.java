@@ -31,7 +31,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
         RENEW,
         PARK;
 
-        private final SettlementAction stored = SettlementAction.valueOf(name());
+        private final SettlementAction commandAction = SettlementAction.valueOf(name());
     }
 
     /**
@@ -55,7 +55,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
         return new MessageSettlement(
                 parsed.offset(),
                 parsed.leaseId(),
-                action.stored,
+                action.commandAction,
                 delay.isPresent() ? checkDelay(delay.get()) : delay,
                 Packer.asStored(reason, REASON_CHARS_MAX));
     }

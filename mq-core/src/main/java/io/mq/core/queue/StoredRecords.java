@@ -104,7 +104,7 @@ final class StoredRecords {
         return find(place, true);
     }
 
-    /** Like {@link #find}, but saves a copy. Do not keep the record, because it holds its whole batch in memory. */
+    /** Like {@link #find}, but does not copy the record. The result keeps its whole batch in memory. */
     Optional<Stored> peek(Place place) {
         return find(place, false);
     }

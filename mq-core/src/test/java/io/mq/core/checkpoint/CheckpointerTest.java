@@ -168,15 +168,14 @@ class CheckpointerTest {
     }
 
     @Test
-    void fsyncThatCannotBeStartedFailsTheJournal() {
+    void checkpointFsyncsByItselfIfTheExecutorRefuses() throws IOException {
         publish(3);
         Executor rejecting = task -> {
             throw new RejectedExecutionException();
         };
-        assertThatThrownBy(() -> checkpointer().checkpoint(fixture.data().journal(), rejecting))
-                .isInstanceOf(IOException.class);
-        assertThat(fixture.data().journal().isHealthy()).isFalse();
-        assertThat(store.saved).isEmpty();
+        assertThat(checkpointer().checkpoint(fixture.data().journal(), rejecting))
+                .isTrue();
+        assertThat(store.saved).hasSize(1);
         assertThat(found(store.load(), topic.partition(0))).isEqualTo(messages(3));
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses a real disk, because only a real file channel is closed by an interrupt. */
 class FileJournalConcurrencyTest extends JournalConcurrencyContract {
 
-    private static final JournalConfig CONFIG = new JournalConfig(64 << 10, 16 << 10, 1 << 20, 1 << 10);
+    private static final JournalConfig CONFIG = new JournalConfig(64 << 10, 16 << 10, 1 << 20, 1 << 10, 0);
 
     @TempDir
     private Path temporary;

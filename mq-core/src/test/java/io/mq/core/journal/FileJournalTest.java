@@ -36,7 +36,8 @@ class FileJournalTest {
     private static final Path DIRECTORY = Path.of("/journal");
     private static final int FILE_BYTES = 16 << 10;
     private static final int GROUP_COMMIT_BYTES_MAX = 2 << 10;
-    private static final JournalConfig CONFIG = new JournalConfig(FILE_BYTES, GROUP_COMMIT_BYTES_MAX, 1 << 20, 1 << 10);
+    private static final JournalConfig CONFIG =
+            new JournalConfig(FILE_BYTES, GROUP_COMMIT_BYTES_MAX, 1 << 20, 1 << 10, 0);
 
     private final SimulatedDisk simulated = new SimulatedDisk();
     private final GatedDisk disk =
@@ -250,10 +251,10 @@ class FileJournalTest {
 
     @Test
     void rejectsFileOrQueueSizeTooSmallForGroupCommits() {
-        assertThat(catchThrowable(() -> new JournalConfig(100, 51, 1000, 1)))
+        assertThat(catchThrowable(() -> new JournalConfig(100, 51, 1000, 1, 0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must hold two group commits");
-        assertThat(catchThrowable(() -> new JournalConfig(100, 50, 49, 1)))
+        assertThat(catchThrowable(() -> new JournalConfig(100, 50, 49, 1, 0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must hold a group commit");
     }

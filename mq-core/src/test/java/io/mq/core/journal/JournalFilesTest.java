@@ -157,7 +157,7 @@ class JournalFilesTest {
 
     @Test
     void nearlyFullDiskKeepsOneSpareFile() throws IOException {
-        disk.setCapacity(100 << 10);
+        disk.setCapacity(JournalTrace.FREE_BYTES_MIN + (100 << 10));
         try (FileJournal journal = JournalTrace.open(disk, 1)) {
             submit(journal, 40, "c");
             journal.release(LogPosition.of(40));

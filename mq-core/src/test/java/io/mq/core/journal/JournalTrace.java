@@ -21,7 +21,9 @@ final class JournalTrace {
     static final Path DIRECTORY = Path.of("/journal");
 
     /** With these sizes, four of the commands that this class writes fill a journal file. */
-    private static final JournalConfig CONFIG = new JournalConfig(6 << 10, 1 << 10, 1 << 20, 1 << 10);
+    static final long FREE_BYTES_MIN = 1 << 20;
+
+    private static final JournalConfig CONFIG = new JournalConfig(6 << 10, 1 << 10, 1 << 20, 1 << 10, FREE_BYTES_MIN);
 
     /** The location of a block, including its padding. */
     record Place(Path file, int from, int to) {}

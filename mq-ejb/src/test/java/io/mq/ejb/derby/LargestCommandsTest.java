@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LargestCommandsTest {
 
-    private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10);
+    private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10, 0);
 
     /**
      * The command types that no caller submits: old layouts that are only read, and the type that the journal uses

@@ -205,7 +205,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     @Override
-    Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+    Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         int count = messages.size();
         if (count == 0) {
             return () -> {};

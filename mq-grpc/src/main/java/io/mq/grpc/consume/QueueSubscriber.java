@@ -48,7 +48,7 @@ public final class QueueSubscriber extends WorkerCall<Message> {
     }
 
     @Override
-    Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
+    Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         return () -> messages.forEach(message -> call.onNext(QueueMessages.toProto(message)));
     }
 }

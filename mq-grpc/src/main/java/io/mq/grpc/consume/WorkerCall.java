@@ -21,7 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * The base class for streams that deliver leased messages to a queue group worker. Sends one leased batch at a time,
  * while the socket is writable.
  *
- * <p>Confined to the call's event loop, except for the methods of {@link Worker}.
+ * <p>Confined to the call's event loop, except for {@link #prepareSend} and the methods of {@link Worker}.
  */
 abstract class WorkerCall<A> implements Worker {
     private static final int PAUSED = -1;
@@ -50,7 +50,7 @@ abstract class WorkerCall<A> implements Worker {
     private boolean isDraining;
     private String topic = "";
 
-    private record Encoded(int count, Runnable send) {}
+    private record Prepared(int count, Runnable send) {}
 
     WorkerCall(
             Session authenticated,
@@ -69,8 +69,8 @@ abstract class WorkerCall<A> implements Worker {
     /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
 
-    /** Encodes messages on any thread, and returns the action that sends them on the event loop. */
-    abstract Runnable encode(List<LeasedMessage> messages, LeasedBatch leasedBatch);
+    /** Returns the action that sends the messages. May run on any thread, and may already encode them. */
+    abstract Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch);
 
     /** Called when the worker has joined the group, before the first message is sent. */
     void joined(Membership member) {}
@@ -173,24 +173,23 @@ abstract class WorkerCall<A> implements Worker {
             return;
         }
         var unused = leasedBatch
-                .open()
-                .thenApply(messages -> new Encoded(messages.size(), encode(messages, leasedBatch)))
+                .open(messages -> new Prepared(messages.size(), prepareSend(messages, leasedBatch)))
                 .whenCompleteAsync(
-                        (encoded, failure) -> {
+                        (prepared, failure) -> {
                             if (failure != null) {
                                 fail(failure);
                             } else if (hasEnded()) {
                                 leasedBatch.release();
                             } else {
-                                deliver(encoded, leasedBatch);
+                                deliver(prepared, leasedBatch);
                             }
                         },
                         loop);
     }
 
-    private void deliver(Encoded encoded, LeasedBatch leasedBatch) {
-        outbound.send(encoded.send);
-        throttle.sent(topic, encoded.count, leasedBatch.bytes());
+    private void deliver(Prepared prepared, LeasedBatch leasedBatch) {
+        outbound.send(prepared.send);
+        throttle.sent(topic, prepared.count, leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
         // before this batch, and lease too many messages.
         updateCapacity();

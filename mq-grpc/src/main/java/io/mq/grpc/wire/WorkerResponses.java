@@ -1,6 +1,7 @@
 package io.mq.grpc.wire;
 
 import com.google.protobuf.Timestamp;
+import io.mq.batch.EncodedHeaders;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.core.queue.LeasedMessage;
@@ -65,6 +66,13 @@ public final class WorkerResponses {
         out.bytes(Message.PAYLOAD_FIELD_NUMBER, record.payload());
         if (record.key().isPresent()) {
             out.bytes(Message.KEY_FIELD_NUMBER, record.key().get());
+        }
+        // A repeated name needs no special care, because protobuf parsers keep its last value.
+        if (record.headers() instanceof EncodedHeaders encoded) {
+            for (int i = 0; i < encoded.size(); i++) {
+                out.bytes(Message.HEADERS_FIELD_NUMBER, encoded.entry(i));
+            }
+            return;
         }
         for (Header header : record.headers()) {
             int start = out.begin(Message.HEADERS_FIELD_NUMBER);

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Sends a worker's settlements and lease renewals to the server, and resends them if a response is lost.
@@ -56,8 +57,10 @@ final class Settler {
 
     /** The settlements and renewals that wait to be sent for one partition. */
     private final class PendingSettlements {
-        /** Sorted only when a frame is built, which is cheap because leases mostly finish in order. */
-        final List<Lease> waiting = new ArrayList<>();
+        Deque<Lease> waiting = new ArrayDeque<>();
+
+        /** Whether {@link #waiting} is in order of arrival, which is the order in which leases usually finish. */
+        boolean isSorted = true;
 
         final Backoff retry = connection.backoff();
 
@@ -67,7 +70,17 @@ final class Settler {
         void add(Lease lease) {
             if (!lease.isAwaitingFrame) {
                 lease.isAwaitingFrame = true;
+                isSorted &= waiting.isEmpty() || waiting.getLast().number < lease.number;
                 waiting.add(lease);
+            }
+        }
+
+        void sort() {
+            if (!isSorted) {
+                waiting = waiting.stream()
+                        .sorted(Comparator.comparingLong(lease -> lease.number))
+                        .collect(Collectors.toCollection(ArrayDeque::new));
+                isSorted = true;
             }
         }
     }
@@ -138,11 +151,10 @@ final class Settler {
     private static Frame nextFrame(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
         List<Settlement> settlements = new ArrayList<>();
-        queue.waiting.sort(Comparator.comparingLong(lease -> lease.number));
-        Deque<Lease> waiting = new ArrayDeque<>(queue.waiting);
+        queue.sort();
         int bytes = 0;
-        while (!waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
-            Lease lease = pollNext(waiting);
+        while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
+            Lease lease = pollNext(queue.waiting);
             lease.isAwaitingFrame = false;
             Settlement settlement = lease.toSettlement();
             int index = indexFor(lease, leases);
@@ -150,7 +162,6 @@ final class Settler {
             settlements.add(index, settlement);
             bytes += settlement.getSerializedSize();
         }
-        queue.waiting.removeIf(lease -> !lease.isAwaitingFrame);
         queue.busy = true;
         return new Frame(
                 queue,

@@ -199,14 +199,14 @@ public final class BrokerMaintenance {
     }
 
     private void checkpointIfDue(ShardData data, Executor fsyncs) throws IOException {
-        boolean isBehind = data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes;
+        boolean isLoadHeavy = data.checkpointer().uncoveredBytes(data.journal()) >= schedule.checkpointJournalBytes;
         boolean isDue = data.checkpointer().ageNanos() >= schedule.checkpointInterval.toNanos()
-                || isBehind
+                || isLoadHeavy
                 || data.checkpointer().isCheckpointRequested();
         if (isDue && data.journal().isHealthy()) {
             long start = nanoClock.getAsLong();
             // Sequential fsyncs delay publishes least, but with many partitions they cannot keep up with a heavy load.
-            if (data.checkpointer().checkpoint(data.journal(), isBehind ? fsyncs : Runnable::run)) {
+            if (data.checkpointer().checkpoint(data.journal(), isLoadHeavy ? fsyncs : Runnable::run)) {
                 listener.checkpointed(nanoClock.getAsLong() - start);
             }
         }

@@ -38,7 +38,11 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
         int queueBytes = (int) Math.min(Integer.MAX_VALUE, memory.of(Share.JOURNAL));
         return new ShardDataConfig(
                 new JournalConfig(
-                        fileBytes, groupCommitBytes, Math.max(groupCommitBytes, queueBytes), PLACED_BYTES_MIN),
+                        fileBytes,
+                        groupCommitBytes,
+                        Math.max(groupCommitBytes, queueBytes),
+                        PLACED_BYTES_MIN,
+                        configuration.get(StorageSettings.FREE_BYTES_MIN)),
                 configuration.get(StorageSettings.OPEN_FILES_MAX),
                 memory.of(Share.TAIL_CACHE));
     }

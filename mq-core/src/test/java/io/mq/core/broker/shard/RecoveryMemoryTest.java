@@ -59,7 +59,7 @@ class RecoveryMemoryTest {
     /** With this heap size, recovery accepts at most 1 MiB of queue state. */
     private static final long SMALL_HEAP = 4 << 20;
 
-    private static final JournalConfig JOURNAL = new JournalConfig(4 << 20, 1 << 20, 1 << 20, 1 << 20);
+    private static final JournalConfig JOURNAL = new JournalConfig(4 << 20, 1 << 20, 1 << 20, 1 << 20, 0);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();

@@ -54,7 +54,7 @@ public final class ShardDataFixture implements AutoCloseable {
      */
     private static final int PLACED_BYTES_MIN = 300;
 
-    private static final JournalConfig JOURNAL = new JournalConfig(32 << 10, 8 << 10, 1 << 20, PLACED_BYTES_MIN);
+    private static final JournalConfig JOURNAL = new JournalConfig(32 << 10, 8 << 10, 1 << 20, PLACED_BYTES_MIN, 0);
 
     private final DataDirectory directory;
     private final int shard;
