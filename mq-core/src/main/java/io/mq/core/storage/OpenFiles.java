@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * An LRU cache of open files, which bounds the number of file descriptors for any number of partitions. A modified file
@@ -24,6 +26,9 @@ public final class OpenFiles implements Closeable {
 
     /** The open files, least recently used first. Guarded by {@code this}. */
     private final LinkedHashMap<Path, Lease> open = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The evicted files whose fsync may not have ended yet. */
+    private final Set<Lease> evicting = ConcurrentHashMap.newKeySet();
 
     private volatile IOException failedForce;
 
@@ -77,12 +82,23 @@ public final class OpenFiles implements Closeable {
             isDirty = true;
         }
 
+        /** Fsyncs the file. Afterwards, {@link #requireNoFailedForce} reports any write that was lost. */
+        void force() throws IOException {
+            // If the file was just evicted and reopened, a write error may be reported only for the old descriptor.
+            for (Lease evicted : evicting) {
+                if (evicted.path.equals(path)) {
+                    evicted.forceIfDirty();
+                }
+            }
+            forceDescriptor();
+        }
+
         /**
-         * Fsyncs the file. This method is synchronized because the operating system reports a write error to only one
+         * This method is synchronized because the operating system reports a write error to only one
          * of several concurrent fsyncs. The lock ensures that the error is recorded for {@link #requireNoFailedForce}
          * before another thread's fsync can return successfully.
          */
-        synchronized void force() throws IOException {
+        private synchronized void forceDescriptor() throws IOException {
             // Clear the flag before the fsync, so that a concurrent write marks the file dirty again.
             isDirty = false;
             try {
@@ -90,6 +106,13 @@ public final class OpenFiles implements Closeable {
             } catch (IOException e) {
                 failedForce = e;
                 throw e;
+            }
+        }
+
+        /** Also waits for an fsync in progress. */
+        private synchronized void forceIfDirty() throws IOException {
+            if (isDirty) {
+                forceDescriptor();
             }
         }
 
@@ -145,6 +168,7 @@ public final class OpenFiles implements Closeable {
                 leastRecentFirst.remove();
                 lease.isEvicted = true;
                 evicted.add(lease);
+                evicting.add(lease);
             }
         }
         return evicted;
@@ -180,11 +204,10 @@ public final class OpenFiles implements Closeable {
         }
     }
 
-    private static void close(List<Lease> leases) throws IOException {
+    private void close(List<Lease> leases) throws IOException {
         for (Lease lease : leases) {
-            if (lease.isDirty) {
-                lease.force();
-            }
+            lease.forceIfDirty();
+            evicting.remove(lease);
             lease.file.close();
         }
     }

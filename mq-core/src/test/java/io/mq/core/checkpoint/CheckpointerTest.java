@@ -5,8 +5,8 @@ import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.CommitOffsetCommand;
@@ -36,8 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,10 +154,11 @@ class CheckpointerTest {
         BlockingQueue<Runnable> fsyncs = new LinkedBlockingQueue<>();
         FutureTask<Boolean> checkpoint =
                 new FutureTask<>(() -> checkpointer().checkpoint(fixture.data().journal(), fsyncs::add));
-        new Thread(checkpoint).start();
+        Thread thread = new Thread(checkpoint);
+        thread.start();
         Runnable first = fsyncs.take();
         fsyncs.take().run();
-        assertThatThrownBy(() -> checkpoint.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        await().until(() -> checkpoint.isDone() || thread.getState() == Thread.State.WAITING);
         assertThat(store.saved).isEmpty();
         first.run();
         assertThat(checkpoint.get()).isTrue();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Seeds;
+import io.mq.core.file.GatedDisk;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.WatchedDisk;
@@ -16,6 +18,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -172,6 +176,30 @@ class OpenFilesTest {
             }
         });
         assertFailureIsRemembered();
+    }
+
+    @Test
+    void fsyncOfAReopenedFileWaitsForTheFsyncOfItsEviction() throws Exception {
+        AtomicBoolean isFirstOpen = new AtomicBoolean(true);
+        GatedDisk gated = new GatedDisk(simulated, path -> isFirstOpen.getAndSet(false));
+        OpenFiles single = new OpenFiles(gated, 1);
+        try (OpenFiles.Lease lease = single.acquireOrCreate(path(0))) {
+            lease.markDirty();
+        }
+        gated.shut();
+        new Thread(new FutureTask<>(() -> single.acquireOrCreate(path(1)))).start();
+        gated.awaitArrival();
+        FutureTask<Void> fsync = new FutureTask<>(() -> {
+            single.acquire(path(0)).force();
+            return null;
+        });
+        Thread checkpoint = new Thread(fsync);
+        checkpoint.start();
+        await().until(() -> fsync.isDone() || checkpoint.getState() == Thread.State.BLOCKED);
+        boolean hasWaited = !fsync.isDone();
+        gated.open();
+        fsync.get();
+        assertThat(hasWaited).isTrue();
     }
 
     @Test
