@@ -121,14 +121,19 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         int weight = 1 + settlements.size();
         settling += weight;
         CompletableFuture<?> answered = QueueMessages.settle(
-                        session, init.getTopics(0), init.getConsumerGroup(), settlements, loop)
+                        session,
+                        init.getTopics(0),
+                        init.getConsumerGroup(),
+                        settlements,
+                        WorkerResponses::settled,
+                        loop)
                 .whenCompleteAsync(
-                        (results, failure) -> {
+                        (settled, failure) -> {
                             settling -= weight;
                             if (failure != null) {
                                 fail(failure);
                             } else if (!hasEnded()) {
-                                call.onNext(WorkerResponses.settled(settlements, results));
+                                call.onNext(settled);
                                 unread += call.isReady() ? 0 : weight;
                                 completeIfSettled();
                                 requestNext();

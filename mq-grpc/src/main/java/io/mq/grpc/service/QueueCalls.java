@@ -59,12 +59,12 @@ public final class QueueCalls {
                 MessageQueueServiceGrpc.getSettleMethod(),
                 unaryHandler(
                         (session, request) -> QueueMessages.settle(
-                                        session,
-                                        request.getTopic(),
-                                        request.getConsumerGroup(),
-                                        request.getSettlementsList(),
-                                        responses.loop())
-                                .thenApply(results -> QueueMessages.toProto(request.getSettlementsList(), results)),
+                                session,
+                                request.getTopic(),
+                                request.getConsumerGroup(),
+                                request.getSettlementsList(),
+                                QueueMessages::toProto,
+                                responses.loop()),
                         Function.<SettleResponse>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Converts the requests and responses of queue group workers. */
@@ -80,8 +81,14 @@ public final class QueueMessages {
                 .setTimestamp(Times.toProto(message.appendTime()));
     }
 
-    public static CompletableFuture<List<Settlement.Result>> settle(
-            Session session, String topic, String group, List<io.mq.proto.Settlement> requested, Executor loop) {
+    /** @param response builds the response from the settlements and their results */
+    public static <R> CompletableFuture<R> settle(
+            Session session,
+            String topic,
+            String group,
+            List<io.mq.proto.Settlement> requested,
+            BiFunction<List<io.mq.proto.Settlement>, List<Settlement.Result>, R> response,
+            Executor loop) {
         Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
         List<Settlement> valid = new ArrayList<>(requested.size());
         Settlement.Result[] results = new Settlement.Result[requested.size()];
@@ -98,7 +105,7 @@ public final class QueueMessages {
                         settled -> {
                             Iterator<Settlement.Result> next = settled.iterator();
                             Arrays.setAll(results, i -> results[i] == null ? next.next() : results[i]);
-                            return Arrays.asList(results);
+                            return response.apply(requested, Arrays.asList(results));
                         },
                         loop);
     }
