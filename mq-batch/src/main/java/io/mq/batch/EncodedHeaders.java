@@ -144,8 +144,6 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
     }
 
     private String text(int position, int length) {
-        byte[] text = new byte[length];
-        bytes.get(position, text);
-        return new String(text, StandardCharsets.UTF_8);
+        return RecordCodec.utf8(bytes, position, length);
     }
 }

@@ -402,8 +402,12 @@ public final class RecordCodec {
     }
 
     private static String utf8(ByteBuffer bytes) {
-        byte[] text = new byte[bytes.remaining()];
-        bytes.get(text);
+        return utf8(bytes, bytes.position(), bytes.remaining());
+    }
+
+    static String utf8(ByteBuffer bytes, int position, int length) {
+        byte[] text = new byte[length];
+        bytes.get(position, text);
         return new String(text, StandardCharsets.UTF_8);
     }
 
