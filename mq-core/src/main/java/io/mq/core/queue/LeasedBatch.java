@@ -73,10 +73,10 @@ public final class LeasedBatch {
         return open(Function.identity());
     }
 
-    /** Like {@link #open()}, but converts the messages, usually on the thread that has read them. */
+    /** Like {@link #open()}, but converts the messages on the delivery thread that has read them. */
     public <T> CompletableFuture<T> open(Function<List<LeasedMessage>, T> convert) {
         return CompletableFuture.completedFuture(null)
-                .thenComposeAsync(start -> read().thenApply(convert), context.delivery()::execute)
+                .thenComposeAsync(start -> read(convert), context.delivery()::execute)
                 .whenComplete((converted, failure) -> {
                     if (failure != null) {
                         release();
@@ -89,7 +89,7 @@ public final class LeasedBatch {
         shares.forEach(share -> context.settleInBackground(topic, share.queue, share.released()));
     }
 
-    private CompletableFuture<List<LeasedMessage>> read() {
+    private <T> CompletableFuture<T> read(Function<List<LeasedMessage>, T> convert) {
         permissionCheck.run();
         List<LeasedMessage> messages = new ArrayList<>(count());
         CompletableFuture<?>[] releases =
@@ -98,8 +98,10 @@ public final class LeasedBatch {
             long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
             context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
         }
+        // Convert now, because the releases complete on the journal thread.
+        T converted = convert.apply(messages);
         // Wait for the releases, or the consumer's next receive call could find the queue empty.
-        return CompletableFuture.allOf(releases).handle((released, failure) -> messages);
+        return CompletableFuture.allOf(releases).handle((released, failure) -> converted);
     }
 
     /** Returns a future that completes when the messages that need a download are back in the queue. */

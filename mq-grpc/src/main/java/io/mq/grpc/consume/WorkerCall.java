@@ -69,7 +69,7 @@ abstract class WorkerCall<A> implements Worker {
     /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
 
-    /** Returns the action that sends the messages. May run on any thread, and may already encode them. */
+    /** Returns the action that sends the messages. Runs on a delivery thread, and may already encode them. */
     abstract Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch);
 
     /** Called when the worker has joined the group, before the first message is sent. */

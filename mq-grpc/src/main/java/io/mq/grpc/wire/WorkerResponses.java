@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * Encodes the {@link ConsumeResponse}s that have an entry for each queue message. They have the same content as the
- * protobuf objects of {@link QueueMessages}, which take several times as long to build and serialize.
+ * protobuf objects of {@link QueueMessages}, which take longer to build and serialize.
  */
 public final class WorkerResponses {
 
