@@ -121,6 +121,18 @@ class QueueStreamTest {
     }
 
     @Test
+    void settleThatIsSentBeforeReadyWaitsForTheNewGroup() throws Exception {
+        for (int group = 0; group < 10; group++) {
+            Work work = open(init(1).setConsumerGroup("new-" + group), true);
+
+            work.settle(List.of(Message.newBuilder().setToken("stale").build()), Action.ACK);
+
+            assertThat(work.next().hasReady()).isTrue();
+            assertThat(work.next().getSettled().getResults(0).hasFailed()).isTrue();
+        }
+    }
+
+    @Test
     void creditLimitsDeliveryAndExplainReportsMissingCredit() throws Exception {
         server.fill("t", 5, 10);
         Work work = ready(init(0));

@@ -59,6 +59,9 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     /** Completes when the worker has joined and all settle requests so far have been answered. */
     private CompletableFuture<Void> earlierRequests = hasJoined;
 
+    /** Requests after the first are read only once this is true, because joining may have to create the group. */
+    private boolean isMember;
+
     private boolean isDrainPending;
     private boolean isReading;
     private boolean isHalfClosed;
@@ -111,7 +114,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     private void requestNext() {
-        if (!isReading && !hasEnded() && settling + unread < PENDING_SETTLEMENTS_MAX) {
+        if (isMember && !isReading && !hasEnded() && settling + unread < PENDING_SETTLEMENTS_MAX) {
             isReading = true;
             call.request(1);
         }
@@ -180,6 +183,8 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         } else {
             hasJoined.complete(null);
         }
+        isMember = true;
+        requestNext();
     }
 
     /** Only deliveries wait for the result, because the consumer must be able to renew its leases at once. */
