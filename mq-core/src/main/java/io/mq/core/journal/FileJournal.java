@@ -228,6 +228,11 @@ public final class FileJournal extends QueuedJournal {
     }
 
     @Override
+    public void trimSpareFiles() {
+        files.keepOneSpare();
+    }
+
+    @Override
     public long bytesWritten() {
         return files.bytesWritten();
     }

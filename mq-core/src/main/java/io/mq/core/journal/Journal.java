@@ -39,6 +39,9 @@ public interface Journal extends Closeable {
     /** Allows the journal to discard all commands up to and including a position, because a checkpoint covers them. */
     void release(LogPosition through);
 
+    /** Deletes in the background the surplus files that are kept only for reuse, because the disk is full. */
+    default void trimSpareFiles() {}
+
     /**
      * Returns the total size of the commands written since the journal was opened, including batches written directly
      * to segments. Subtracting the value at the last checkpoint gives the number of bytes that a restart would replay.

@@ -23,7 +23,8 @@ import java.util.random.RandomGenerator;
  * Manages the files of an open journal: the current file, the next file and the full files. The next file is
  * preallocated in the background. A full file is kept until a checkpoint covers its commands.
  *
- * <p>Any thread may call {@link #release} and {@link #bytesWritten}. The other methods are for the writer thread.
+ * <p>Any thread may call {@link #release}, {@link #keepOneSpare} and {@link #bytesWritten}. The other methods are for
+ * the writer thread.
  */
 final class JournalFiles implements Closeable {
 
@@ -202,6 +203,14 @@ final class JournalFiles implements Closeable {
                 }
                 // One more, because the number of files varies with where in a file a checkpoint falls.
                 trimSpares(Math.min(released + 1, SPARES_MAX));
+            }
+        });
+    }
+
+    void keepOneSpare() {
+        housekeeping.execute(() -> {
+            synchronized (directory) {
+                trimSpares(1);
             }
         });
     }

@@ -109,6 +109,9 @@ public final class BrokerMaintenance {
     /** Accessed only by the producer expiry task. */
     private final ClockJumpDetector clockJumps;
 
+    /** Accessed only by the disk space check. */
+    private boolean wasDiskFull;
+
     private long lastSampleNanos;
 
     /** The start time of the scrubber's latest pass. Accessed only by the scrubbing task. */
@@ -157,7 +160,7 @@ public final class BrokerMaintenance {
 
     /** Schedules all tasks. They run until the scheduler is shut down. */
     public void startOn(ScheduledExecutorService scheduler, Executor fsyncs) {
-        repeat(scheduler, "disk space check", TICK, diskSpace::refresh);
+        repeat(scheduler, "disk space check", TICK, this::checkDiskSpace);
         for (Shard shard : shards.all()) {
             repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data(), fsyncs));
         }
@@ -196,6 +199,16 @@ public final class BrokerMaintenance {
         Runnable guarded = new GuardedTask(
                 task, interval, e -> LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e));
         new AlignedTask(guarded, interval, System::nanoTime).startOn(scheduler);
+    }
+
+    private void checkDiskSpace() throws IOException {
+        diskSpace.refresh();
+        boolean isDiskFull = diskSpace.isFull();
+        if (isDiskFull && !wasDiskFull) {
+            // A checkpoint would delete these files too, but it may need their space first.
+            shards.all().forEach(shard -> shard.journal().trimSpareFiles());
+        }
+        wasDiskFull = isDiskFull;
     }
 
     private void checkpointIfDue(ShardData data, Executor fsyncs) throws IOException {

@@ -89,6 +89,11 @@ public record BudgetedJournal(
     }
 
     @Override
+    public void trimSpareFiles() {
+        journal.trimSpareFiles();
+    }
+
+    @Override
     public long bytesWritten() {
         return journal.bytesWritten();
     }

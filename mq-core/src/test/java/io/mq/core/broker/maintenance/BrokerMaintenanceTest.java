@@ -95,6 +95,26 @@ class BrokerMaintenanceTest {
     }
 
     @Test
+    void spareJournalFilesAreDeletedWhenTheDiskIsTooFullForACheckpoint() {
+        fixture.set("mq.checkpoint.journal-bytes", "4MiB");
+        start();
+        fixture.create("t", 1);
+        publishLarge(145);
+        await().until(() -> spareFiles() > 2);
+
+        disk.setCapacity(0);
+        fixture.publish("t", "waits for room");
+
+        await().until(() -> spareFiles() == 1);
+    }
+
+    private long spareFiles() {
+        return disk.files().stream()
+                .filter(file -> file.toString().endsWith(".spare"))
+                .count();
+    }
+
+    @Test
     void defaultRetentionDeletesOldMessages() {
         fixture.set("mq.topic.retention", "1h");
         start();
