@@ -85,6 +85,19 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
+    void blockedListenerDoesNotDelayOtherMessagesOfItsResponse() {
+        publish("a", "b", "c", "d", "e", "f");
+
+        work(config().concurrency(2).prefetch(6), message -> {
+            if (message.offset() == 0) {
+                listenerLatch.await();
+            }
+        });
+
+        eventually(() -> assertThat(settled).containsExactly("b DONE", "c DONE", "d DONE", "e DONE", "f DONE"));
+    }
+
+    @Test
     void respectsPrefetchAndConcurrencyLimits() {
         publish("a", "b", "c", "d", "e", "f", "g", "h");
         work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> listenerLatch.await());

@@ -114,15 +114,19 @@ public final class Callbacks {
         return listenerExecutor == null ? limited(LISTENER_THREADS_MAX) : supplied(LISTENER_THREADS_MAX, isStopped);
     }
 
-    /** The executor for the listener of one worker, and the action that releases its threads. */
-    public record WorkerThreads(Executor executor, Runnable release) {}
+    /**
+     * The executor for the listener of one worker, and the action that releases its threads.
+     *
+     * @param isShared whether the threads are the application's, and may have other work
+     */
+    public record WorkerThreads(Executor executor, boolean isShared, Runnable release) {}
 
     public WorkerThreads forWorker(int concurrency, BooleanSupplier isStopped) {
         if (listenerExecutor != null) {
-            return new WorkerThreads(supplied(concurrency, isStopped), () -> {});
+            return new WorkerThreads(supplied(concurrency, isStopped), true, () -> {});
         }
         ExecutorService threads = pools.upTo(concurrency, "mq-client-worker");
-        return new WorkerThreads(threads, threads::shutdown);
+        return new WorkerThreads(threads, false, threads::shutdown);
     }
 
     private Executor supplied(int tasksMax, BooleanSupplier isStopped) {

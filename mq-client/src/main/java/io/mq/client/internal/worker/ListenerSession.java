@@ -83,12 +83,12 @@ public final class ListenerSession extends WorkerSession {
                 before.successor = lease;
             }
         }
-        firsts.forEach(threads::submit);
+        threads.submit(firsts);
     }
 
     @Override
     void onConfirmed(Lease lease) {
-        threads.submit(lease);
+        threads.submit(List.of(lease));
     }
 
     @Override

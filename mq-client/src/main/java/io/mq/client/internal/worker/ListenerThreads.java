@@ -13,7 +13,9 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Runs a worker's {@link QueueListener} on a thread pool. Messages with the same key run sequentially, and all others
@@ -32,6 +34,7 @@ final class ListenerThreads {
     record Finished(Lease lease, Settlement settlement) {}
 
     private final QueueListener listener;
+    private final int concurrency;
     private final Callbacks.WorkerThreads threads;
     private final Runnable onFinished;
 
@@ -54,21 +57,38 @@ final class ListenerThreads {
      */
     ListenerThreads(QueueListener listener, int concurrency, Callbacks callbacks, Runnable onFinished) {
         this.listener = listener;
+        this.concurrency = concurrency;
         this.threads = callbacks.forWorker(concurrency, () -> stopped);
         this.onFinished = onFinished;
     }
 
     /**
-     * Runs the listener on a message, and then on the following messages with the same key. Stops after the first
-     * message that the listener does not acknowledge.
+     * Runs the listener on each of these messages, and then on the following messages with the same key. A key stops
+     * after the first message that the listener does not acknowledge.
      */
-    void submit(Lease first) {
+    void submit(List<Lease> firsts) {
+        if (threads.isShared()) {
+            // Return the thread after each key, so that the application's other tasks get their turn.
+            firsts.forEach(first -> execute(() -> run(first)));
+            return;
+        }
+        Queue<Lease> waiting = new ConcurrentLinkedQueue<>(firsts);
+        for (int i = 0; i < Math.min(concurrency, firsts.size()); i++) {
+            execute(() -> {
+                for (Lease first = waiting.poll(); first != null; first = waiting.poll()) {
+                    run(first);
+                }
+            });
+        }
+    }
+
+    private void execute(Runnable task) {
         threads.executor().execute(() -> {
             synchronized (listening) {
                 listening.add(Thread.currentThread());
             }
             try {
-                run(first);
+                task.run();
             } finally {
                 synchronized (listening) {
                     listening.remove(Thread.currentThread());
