@@ -20,6 +20,8 @@ final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAcc
      */
     private static final int BYTES_PER_INDEX_ENTRY = 64;
 
+    private static final int TAG_BYTES = 1;
+
     private final ByteBuffer region;
     private final int count;
 
@@ -56,22 +58,30 @@ final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAcc
         return number & ((1 << shift) - 1);
     }
 
-    /** Advances the buffer past one record, and returns the record's length. */
-    private static int skip(ByteBuffer in) {
+    /** Advances the buffer past one record. */
+    private static void skip(ByteBuffer in) {
         RecordsRegion.requireTag(in);
         int length = RecordCodec.length(in);
         in.position(in.position() + length);
-        return length;
     }
 
     @Override
     public ByteBuffer get(int number) {
-        ByteBuffer in = region.duplicate().position(positions[Objects.checkIndex(number, count) >> shift]);
-        for (int rest = skippedFor(number); rest > 0; rest--) {
-            skip(in);
+        int position = positions[Objects.checkIndex(number, count) >> shift];
+        int length = 0;
+        // The constructor has validated the tags and lengths, so they can be read in place without any checks.
+        for (int rest = skippedFor(number); rest >= 0; rest--) {
+            position += length + TAG_BYTES;
+            length = 0;
+            byte next;
+            int bits = 0;
+            do {
+                next = region.get(position++);
+                length |= (next & 0x7F) << bits;
+                bits += 7;
+            } while (next < 0);
         }
-        int length = skip(in);
-        return region.slice(in.position() - length, length);
+        return region.slice(position, length);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  */
 final class KeyOrder {
     static final int KEY_HEAP_BYTES = 96;
-    private static final int MEMBER_HEAP_BYTES = 80;
+    private static final int MEMBER_HEAP_BYTES = 88;
 
     private final Slots slots;
     private final ShrinkingMap<Long, KeyChain> byKey = new ShrinkingMap<>();
@@ -22,8 +22,16 @@ final class KeyOrder {
     /** Like {@link #revived}, but also has the messages that returned after a failed attempt. */
     private RecentOffsets revivedOrRetried;
 
+    /** The count that changed last, or null. Consecutive slots usually belong to the same member. */
+    private LeaseCount recentCount;
+
     private static final class LeaseCount {
+        final long member;
         int value;
+
+        LeaseCount(long member) {
+            this.member = member;
+        }
     }
 
     /** A linked list of the slots that share a key, in offset order. */
@@ -127,7 +135,7 @@ final class KeyOrder {
     }
 
     private void unblock(long key) {
-        KeyChain chain = byKey.get(key);
+        KeyChain chain = key == Slot.NO_KEY ? null : byKey.get(key);
         if (chain != null && chain.leased == 0 && chain.first.status == Status.BLOCKED) {
             slots.change(chain.first, Status.READY, 0);
         }
@@ -138,14 +146,16 @@ final class KeyOrder {
             return;
         }
         long member = slot.hold.lease().memberId();
-        LeaseCount held = heldByMember.get(member);
+        LeaseCount held = recentCount != null && recentCount.member == member ? recentCount : heldByMember.get(member);
         if (held == null) {
-            held = new LeaseCount();
+            held = new LeaseCount(member);
             heldByMember.put(member, held);
         }
         held.value += sign;
+        recentCount = held;
         if (held.value == 0) {
             heldByMember.remove(member);
+            recentCount = null;
         }
         if (slot.key != Slot.NO_KEY) {
             byKey.get(slot.key).leased += sign;

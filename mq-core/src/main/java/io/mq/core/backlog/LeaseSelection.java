@@ -71,13 +71,16 @@ final class LeaseSelection {
      * key. Messages are added round-robin by key, so that one key cannot fill the whole batch.
      */
     private void addSuccessors() {
+        int sorted = picked.size();
         for (int i = 0; i < picked.size(); i++) {
             Slot next = picked.get(i).nextOfKey;
             if (next != null && next.status == Status.BLOCKED) {
                 tryAdd(next);
             }
         }
-        picked.sort(Comparator.comparingLong(slot -> slot.offset));
+        if (picked.size() > sorted) {
+            picked.sort(Comparator.comparingLong(slot -> slot.offset));
+        }
     }
 
     boolean tryAdd(Slot slot) {

@@ -117,13 +117,14 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
     public void pack(Packer out) {
         retries.pack(out.add(queue).add(now));
         out.add(admission.from).add(admission.to);
-        out.addAll(
-                admission.arrivals,
-                each -> out.add(each.offset)
-                        .add(each.key)
-                        .add(each.bytes)
-                        .add(each.appendedAt)
-                        .add(each.ttlMillis));
+        out.add(admission.arrivals.size());
+        for (Arrival each : admission.arrivals) {
+            out.add(each.offset)
+                    .add(each.key)
+                    .add(each.bytes)
+                    .add(each.appendedAt)
+                    .add(each.ttlMillis);
+        }
         out.addAll(demands, demand -> {
             demand.lease.pack(out);
             out.add(demand.messagesMax)

@@ -60,13 +60,14 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
     @Override
     public void pack(Packer out) {
         retries.pack(out.add(queue).add(now));
-        out.addAll(
-                settlements,
-                each -> out.add(each.offset)
-                        .add(each.leaseId)
-                        .add(each.action)
-                        .addOptional(each.delay, out::add)
-                        .add(each.reason));
+        out.add(settlements.size());
+        for (MessageSettlement each : settlements) {
+            out.add(each.offset)
+                    .add(each.leaseId)
+                    .add(each.action)
+                    .addOptional(each.delay, out::add)
+                    .add(each.reason);
+        }
     }
 
     static SettleCommand unpack(Unpacker in) {

@@ -39,8 +39,10 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
      * rejected or that its outcome is unknown.
      */
     public record Result(Optional<DeliveryState> state, Optional<BrokerException> failure) {
+        private static final Result DONE = new Result(Optional.of(DeliveryState.DONE), Optional.empty());
+
         static Result of(DeliveryState state) {
-            return new Result(Optional.of(state), Optional.empty());
+            return state == DeliveryState.DONE ? DONE : new Result(Optional.of(state), Optional.empty());
         }
 
         public static Result of(BrokerException failure) {

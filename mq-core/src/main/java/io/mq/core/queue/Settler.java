@@ -66,7 +66,7 @@ final class Settler {
     }
 
     private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
-        return settleWithinMemory(topic, queue, bundle.messageSettlements)
+        return settleWithinMemory(topic, queue, bundle)
                 .thenCompose(states -> afterDeadLettering(topic, queue, states))
                 .handle((states, failure) -> {
                     for (int i = 0; i < bundle.positions.size(); i++) {
@@ -83,8 +83,9 @@ final class Settler {
      * rejected for lack of memory.
      */
     private CompletableFuture<List<Optional<DeliveryState>>> settleWithinMemory(
-            Topic topic, QueueId queue, List<MessageSettlement> settlements) {
-        if (settlements.stream().allMatch(settlement -> settlement.reason().isEmpty())) {
+            Topic topic, QueueId queue, Bundle bundle) {
+        List<MessageSettlement> settlements = bundle.messageSettlements;
+        if (bundle.reasonChars == 0) {
             return context.settle(topic, queue, settlements);
         }
         StateMemory.Claim claim = context.memory().claim();

@@ -17,17 +17,33 @@ public record Token(PartitionId partition, long offset, long leaseId) {
         int afterPartition = text.indexOf('-', afterTopic + 1);
         int afterOffset = text.indexOf('-', afterPartition + 1);
         try {
-            int partition = Integer.parseInt(text, afterTopic + 1, afterPartition, 10);
-            if (Integer.parseInt(text, 0, afterTopic, 10) != topic.id() || partition >= topic.partitions()) {
+            long partition = decimal(text, afterTopic + 1, afterPartition);
+            if (decimal(text, 0, afterTopic) != topic.id() || partition >= topic.partitions()) {
                 throw foreignTo(topic);
             }
             return new Token(
-                    topic.partition(partition),
-                    Long.parseLong(text, afterPartition + 1, afterOffset, 10),
+                    topic.partition((int) partition),
+                    decimal(text, afterPartition + 1, afterOffset),
                     HexFormat.fromHexDigitsToLong(text, afterOffset + 1, text.length()));
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | ArithmeticException e) {
             throw foreignTo(topic);
         }
+    }
+
+    /** Faster than {@link Long#parseLong}, which supports every radix and the digits of every script. */
+    private static long decimal(String text, int from, int to) {
+        if (from >= to) {
+            throw new NumberFormatException();
+        }
+        long number = 0;
+        for (int i = from; i < to; i++) {
+            char digit = text.charAt(i);
+            if (digit < '0' || digit > '9') {
+                throw new NumberFormatException();
+            }
+            number = Math.addExact(Math.multiplyExact(number, 10), digit - '0');
+        }
+        return number;
     }
 
     private static BrokerException foreignTo(Topic topic) {

@@ -39,7 +39,7 @@ final class ProtoOutput {
         bytes(field, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes a string that the server has generated from ASCII characters, without a temporary array. */
+    /** Writes a string that is known to be ASCII, without a temporary array. */
     @SuppressWarnings("deprecation") // This getBytes method is deprecated because it is wrong for other characters.
     void ascii(int field, String value) {
         prefix(field, value.length());

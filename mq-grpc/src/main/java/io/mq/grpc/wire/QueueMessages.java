@@ -66,18 +66,22 @@ public final class QueueMessages {
     }
 
     public static Message toProto(LeasedMessage leased) {
-        return toProto(leased.message())
+        return toProto(leased.message(), leased.messageId())
                 .setDeliveryAttempt(leased.attempt())
                 .setToken(leased.token())
                 .build();
     }
 
     static Message.Builder toProto(QueuedRecord message) {
+        return toProto(message, message.messageId());
+    }
+
+    private static Message.Builder toProto(QueuedRecord message, String id) {
         return RecordMessages.content(message.record())
                 .setTopic(message.topic().name())
                 .setPartition(message.partition())
                 .setOffset(message.offset())
-                .setMessageId(message.messageId())
+                .setMessageId(id)
                 .setTimestamp(Times.toProto(message.appendTime()));
     }
 

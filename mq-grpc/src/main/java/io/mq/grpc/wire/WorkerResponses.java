@@ -84,7 +84,7 @@ public final class WorkerResponses {
 
     private static void writeDelivery(LeasedMessage leased, ProtoOutput out) {
         QueuedRecord message = leased.message();
-        out.string(Message.TOPIC_FIELD_NUMBER, message.topic().name());
+        out.ascii(Message.TOPIC_FIELD_NUMBER, message.topic().name());
         out.number(Message.PARTITION_FIELD_NUMBER, message.partition());
         out.number(Message.OFFSET_FIELD_NUMBER, message.offset());
         out.ascii(Message.MESSAGE_ID_FIELD_NUMBER, leased.messageId());
