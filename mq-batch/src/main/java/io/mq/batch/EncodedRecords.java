@@ -69,7 +69,7 @@ final class EncodedRecords extends AbstractList<ByteBuffer> implements RandomAcc
     public ByteBuffer get(int number) {
         int position = positions[Objects.checkIndex(number, count) >> shift];
         int length = 0;
-        // The constructor has validated the tags and lengths, so they can be read in place without any checks.
+        // Each record is a tag, a varint length and the content. The constructor has validated them.
         for (int rest = skippedFor(number); rest >= 0; rest--) {
             position += length + TAG_BYTES;
             length = 0;

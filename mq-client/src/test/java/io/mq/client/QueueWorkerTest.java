@@ -98,6 +98,28 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
+    void failureThatCannotBeDescribedDoesNotStopTheWorker() {
+        publish("a", "b");
+
+        work(config().prefetch(2), message -> {
+            if (message.offset() == 0 && message.attempt() == 1) {
+                throw new FaultyException();
+            }
+        });
+
+        eventually(() -> assertThat(settled).contains("a DELAYED", "b DONE"));
+    }
+
+    private static final class FaultyException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw new StackOverflowError();
+        }
+    }
+
+    @Test
     void respectsPrefetchAndConcurrencyLimits() {
         publish("a", "b", "c", "d", "e", "f", "g", "h");
         work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> listenerLatch.await());

@@ -71,14 +71,14 @@ final class LeaseSelection {
      * key. Messages are added round-robin by key, so that one key cannot fill the whole batch.
      */
     private void addSuccessors() {
-        int sorted = picked.size();
+        int readyCount = picked.size();
         for (int i = 0; i < picked.size(); i++) {
             Slot next = picked.get(i).nextOfKey;
             if (next != null && next.status == Status.BLOCKED) {
                 tryAdd(next);
             }
         }
-        if (picked.size() > sorted) {
+        if (picked.size() > readyCount) {
             picked.sort(Comparator.comparingLong(slot -> slot.offset));
         }
     }

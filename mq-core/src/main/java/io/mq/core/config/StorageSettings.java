@@ -12,7 +12,7 @@ public final class StorageSettings {
             "64MiB",
             SettingGroup.MIB,
             SettingGroup.GIB,
-            "Size of each preallocated journal file. It must hold the largest message (mq.limits.message-bytes-max).");
+            "Size of each preallocated journal file. It must exceed mq.limits.message-bytes-max.");
 
     public static final Setting<Long> SEGMENT_BYTES = GROUP.bytes(
             "mq.storage.segment-bytes",

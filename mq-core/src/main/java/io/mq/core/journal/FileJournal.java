@@ -228,8 +228,8 @@ public final class FileJournal extends QueuedJournal {
     }
 
     @Override
-    public void trimSpareFiles() {
-        files.keepOneSpare();
+    public void deleteSurplusSpares() {
+        files.deleteSurplusSpares();
     }
 
     @Override

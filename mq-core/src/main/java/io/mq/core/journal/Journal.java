@@ -39,8 +39,8 @@ public interface Journal extends Closeable {
     /** Allows the journal to discard all commands up to and including a position, because a checkpoint covers them. */
     void release(LogPosition through);
 
-    /** Deletes in the background the surplus files that are kept only for reuse, because the disk is full. */
-    default void trimSpareFiles() {}
+    /** Frees disk space by deleting all but one of the files that are kept for reuse. Does not block. */
+    default void deleteSurplusSpares() {}
 
     /**
      * Returns the total size of the commands written since the journal was opened, including batches written directly

@@ -23,8 +23,8 @@ import java.util.random.RandomGenerator;
  * Manages the files of an open journal: the current file, the next file and the full files. The next file is
  * preallocated in the background. A full file is kept until a checkpoint covers its commands.
  *
- * <p>Any thread may call {@link #release}, {@link #keepOneSpare} and {@link #bytesWritten}. The other methods are for
- * the writer thread.
+ * <p>Any thread may call {@link #release}, {@link #deleteSurplusSpares} and {@link #bytesWritten}. The other methods
+ * are for the writer thread.
  */
 final class JournalFiles implements Closeable {
 
@@ -207,7 +207,7 @@ final class JournalFiles implements Closeable {
         });
     }
 
-    void keepOneSpare() {
+    void deleteSurplusSpares() {
         housekeeping.execute(() -> {
             synchronized (directory) {
                 trimSpares(1);

@@ -16,14 +16,17 @@ public record Token(PartitionId partition, long offset, long leaseId) {
         int afterTopic = text.indexOf('-');
         int afterPartition = text.indexOf('-', afterTopic + 1);
         int afterOffset = text.indexOf('-', afterPartition + 1);
+        if (text.endsWith("-")) {
+            throw foreignTo(topic);
+        }
         try {
-            long partition = decimal(text, afterTopic + 1, afterPartition);
-            if (decimal(text, 0, afterTopic) != topic.id() || partition >= topic.partitions()) {
+            long partition = parseDecimal(text, afterTopic + 1, afterPartition);
+            if (parseDecimal(text, 0, afterTopic) != topic.id() || partition >= topic.partitions()) {
                 throw foreignTo(topic);
             }
             return new Token(
                     topic.partition((int) partition),
-                    decimal(text, afterPartition + 1, afterOffset),
+                    parseDecimal(text, afterPartition + 1, afterOffset),
                     HexFormat.fromHexDigitsToLong(text, afterOffset + 1, text.length()));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw foreignTo(topic);
@@ -31,8 +34,10 @@ public record Token(PartitionId partition, long offset, long leaseId) {
     }
 
     /** Faster than {@link Long#parseLong}, which supports every radix and the digits of every script. */
-    private static long decimal(String text, int from, int to) {
+    private static long parseDecimal(String text, int from, int to) {
         if (from >= to) {
+            // The number is empty, or the dash after it is missing.
+
             throw new NumberFormatException();
         }
         long number = 0;

@@ -37,7 +37,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private final ConsumeConfig config;
     private final String client;
     private final ConsumerCredit credit = new ConsumerCredit();
-    private final CompletableFuture<Void> hasJoined = new CompletableFuture<>();
+    private final CompletableFuture<Void> mayDeliver = new CompletableFuture<>();
 
     /** Null until the first request arrives. */
     private ConsumeInit init;
@@ -57,7 +57,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private int unread;
 
     /** Completes when the worker has joined and all settle requests so far have been answered. */
-    private CompletableFuture<Void> earlierRequests = hasJoined;
+    private CompletableFuture<Void> earlierRequests = mayDeliver;
 
     /** Requests after the first are read only once this is true, because joining may have to create the group. */
     private boolean isMember;
@@ -181,9 +181,10 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         if (init.hasPreviousStream()) {
             replace(init.getPreviousStream(), member);
         } else {
-            hasJoined.complete(null);
+            mayDeliver.complete(null);
         }
         isMember = true;
+        // This must come last, because gRPC passes buffered requests to onNext before it returns.
         requestNext();
     }
 
@@ -194,7 +195,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
             var unused = member.replace(previous.getStreamId(), previous.getHeldTokensList())
                     .whenCompleteAsync(
                             (done, failure) -> {
-                                hasJoined.complete(null);
+                                mayDeliver.complete(null);
                                 resume();
                             },
                             loop);
@@ -205,7 +206,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
 
     @Override
     long credit() {
-        if (isHalfClosed || !hasJoined.isDone()) {
+        if (isHalfClosed || !mayDeliver.isDone()) {
             return 0;
         }
         if (init.getPrefetch() > 0) {

@@ -117,9 +117,9 @@ public final class Callbacks {
     /**
      * The executor for the listener of one worker, and the action that releases its threads.
      *
-     * @param isShared whether the threads are the application's, and may have other work
+     * @param isSupplied whether the threads are the application's, and may have other work
      */
-    public record WorkerThreads(Executor executor, boolean isShared, Runnable release) {}
+    public record WorkerThreads(Executor executor, boolean isSupplied, Runnable release) {}
 
     public WorkerThreads forWorker(int concurrency, BooleanSupplier isStopped) {
         if (listenerExecutor != null) {

@@ -63,15 +63,18 @@ final class ListenerThreads {
     }
 
     /**
-     * Runs the listener on each of these messages, and then on the following messages with the same key. A key stops
-     * after the first message that the listener does not acknowledge.
+     * Runs the listener on each of these messages, and then on the following messages with the same key. Those are
+     * skipped after a message that the listener does not acknowledge.
+     *
+     * @param firsts the first message of each key, and all messages without a key
      */
     void submit(List<Lease> firsts) {
-        if (threads.isShared()) {
+        if (threads.isSupplied()) {
             // Return the thread after each key, so that the application's other tasks get their turn.
             firsts.forEach(first -> execute(() -> run(first)));
             return;
         }
+        // One task per thread is cheaper than one per message.
         Queue<Lease> waiting = new ConcurrentLinkedQueue<>(firsts);
         for (int i = 0; i < Math.min(concurrency, firsts.size()); i++) {
             execute(() -> {
@@ -129,8 +132,17 @@ final class ListenerThreads {
             return e.settlement();
         } catch (Throwable e) {
             // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
-            LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, e);
-            return SettleException.nack(FailureReasons.of(e)).settlement();
+            return SettleException.nack(logAndDescribe(message, e)).settlement();
+        }
+    }
+
+    private static String logAndDescribe(LeasedMessage message, Throwable failure) {
+        try {
+            LOG.log(Level.WARNING, "A listener failed at attempt " + message.attempt() + " of " + message, failure);
+            return FailureReasons.of(failure);
+        } catch (RuntimeException | Error e) {
+            // The log handler and the exception's methods are the application's code, and can fail too.
+            return failure.getClass().getName();
         }
     }
 

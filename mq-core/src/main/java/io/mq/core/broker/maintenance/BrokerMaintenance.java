@@ -205,8 +205,8 @@ public final class BrokerMaintenance {
         diskSpace.refresh();
         boolean isDiskFull = diskSpace.isFull();
         if (isDiskFull && !wasDiskFull) {
-            // A checkpoint would delete these files too, but it may need their space first.
-            shards.all().forEach(shard -> shard.journal().trimSpareFiles());
+            // A checkpoint would delete the spare journal files too, but it may need their space first.
+            shards.all().forEach(shard -> shard.journal().deleteSurplusSpares());
         }
         wasDiskFull = isDiskFull;
     }

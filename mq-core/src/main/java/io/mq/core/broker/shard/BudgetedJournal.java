@@ -89,8 +89,8 @@ public record BudgetedJournal(
     }
 
     @Override
-    public void trimSpareFiles() {
-        journal.trimSpareFiles();
+    public void deleteSurplusSpares() {
+        journal.deleteSurplusSpares();
     }
 
     @Override
