@@ -1,14 +1,21 @@
 package io.mq.client;
 
+import com.google.protobuf.Timestamp;
 import io.mq.client.internal.support.Arguments;
 import io.mq.client.internal.support.Times;
 import io.mq.client.internal.worker.Lease;
+import io.mq.proto.SharedFields;
 import java.time.Instant;
 
 /** A message that is leased to a {@link QueueWorker} or {@link QueueReceiver} for one delivery attempt. Thread-safe. */
 public final class LeasedMessage extends MessageContent {
 
     private final io.mq.proto.Message proto;
+
+    /** The fields that {@link #proto} omits, or null if it is complete. */
+    private final SharedFields shared;
+
+    private final Timestamp timestamp;
     private final Lease lease;
     private volatile boolean leaseLost;
 
@@ -18,7 +25,7 @@ public final class LeasedMessage extends MessageContent {
      * @hidden for internal use only
      */
     public LeasedMessage(io.mq.proto.Message proto) {
-        this(proto, null);
+        this(proto, null, proto.getTimestamp(), null);
     }
 
     /**
@@ -26,9 +33,11 @@ public final class LeasedMessage extends MessageContent {
      *
      * @hidden for internal use only
      */
-    public LeasedMessage(io.mq.proto.Message proto, Object lease) {
+    public LeasedMessage(io.mq.proto.Message proto, SharedFields shared, Timestamp timestamp, Object lease) {
         super(proto);
         this.proto = proto;
+        this.shared = shared;
+        this.timestamp = timestamp;
         this.lease = (Lease) lease;
     }
 
@@ -37,8 +46,13 @@ public final class LeasedMessage extends MessageContent {
         return lease;
     }
 
+    @Override
+    public String messageId() {
+        return shared == null ? super.messageId() : shared.getMessageIdPrefix() + offset();
+    }
+
     public String topic() {
-        return proto.getTopic();
+        return shared == null ? proto.getTopic() : shared.getTopic();
     }
 
     public int partition() {
@@ -56,7 +70,7 @@ public final class LeasedMessage extends MessageContent {
 
     /** Returns the time at which the message was appended to its topic. */
     public Instant timestamp() {
-        return Times.of(proto.getTimestamp());
+        return Times.of(timestamp);
     }
 
     /**

@@ -120,6 +120,22 @@ class QueueWorkerTest extends WithRealBroker {
     }
 
     @Test
+    void messagesOfCompactResponseHaveTopicIdAndTimestamp() {
+        Instant start = Instant.now().minusSeconds(1);
+        publish("a", "b", "c", "d");
+        List<LeasedMessage> messages = new CopyOnWriteArrayList<>();
+
+        work(config().prefetch(4), messages::add);
+
+        eventually(() -> assertThat(settled).hasSize(4));
+        assertThat(messages).allSatisfy(message -> {
+            assertThat(message.topic()).isEqualTo(TOPIC);
+            assertThat(message.messageId()).matches("[0-9]+-0-" + message.offset());
+            assertThat(message.timestamp()).isAfter(start);
+        });
+    }
+
+    @Test
     void respectsPrefetchAndConcurrencyLimits() {
         publish("a", "b", "c", "d", "e", "f", "g", "h");
         work(config().concurrency(3).prefetch(5).consumerId("w1"), message -> listenerLatch.await());

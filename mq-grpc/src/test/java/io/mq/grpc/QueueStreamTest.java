@@ -3,6 +3,7 @@ package io.mq.grpc;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -25,6 +26,7 @@ import io.mq.proto.PublishRequest;
 import io.mq.proto.QueueFigures;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.SettleRequest;
+import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.Settlements;
@@ -70,11 +72,14 @@ class QueueStreamTest {
         }
 
         void settle(List<Message> messages, Action action) {
+            settle(messages.stream()
+                    .map(message -> settlement(message.getToken(), action))
+                    .toList());
+        }
+
+        void settle(List<Settlement> settlements) {
             send(ConsumeRequest.newBuilder()
-                    .setSettle(Settlements.newBuilder()
-                            .addAllSettlements(messages.stream()
-                                    .map(message -> settlement(message.getToken(), action))
-                                    .toList()))
+                    .setSettle(Settlements.newBuilder().addAllSettlements(settlements))
                     .build());
         }
     }
@@ -121,11 +126,61 @@ class QueueStreamTest {
     }
 
     @Test
+    void ackRangeSettlesOnlyItsOwnLeaseAndReportsDifferingResults() throws Exception {
+        server.fill("t", 6, 10);
+        Work work = ready(init(0));
+        List<Message> messages = work.pull(5);
+        assertThat(work.pull(1)).hasSize(1);
+
+        work.settle(List.of(
+                range("malformed", Action.ACK, 2),
+                range(messages.get(0).getToken(), Action.NACK, 1),
+                range(messages.get(0).getToken(), Action.ACK, 2),
+                range(messages.get(3).getToken(), Action.ACK, 2)));
+
+        List<SettleResult> results = work.next().getSettled().getResultsList();
+        assertThat(results)
+                .extracting(result -> result.getFailed().getReason())
+                .containsExactly("INVALID_FIELD", "INVALID_FIELD", "", "");
+        assertThat(results).extracting(SettleResult::getFollowingCount).containsExactly(0, 0, 0, 2);
+        assertThat(results.get(3).getFollowingList())
+                .extracting(result -> result.getFailed().getReason())
+                .containsExactly("", "LEASE_LOST");
+        assertThat(statistics().getAcknowledged()).isEqualTo(5);
+        assertThat(statistics().getLeased()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 500, Integer.MAX_VALUE})
+    void ackRangesCountTowardsRequestLimit(int following) throws Exception {
+        Work work = ready(init(0));
+
+        work.settle(List.of(range("a", Action.ACK, 499), range("b", Action.ACK, following)));
+
+        assertThat(work.awaitFailure()).hasMessageContainingAll("INVALID_ARGUMENT", "following");
+    }
+
+    @Test
+    void unarySettleRejectsAckRanges() {
+        SettleRequest request = SettleRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .addSettlements(range("a", Action.ACK, 1))
+                .build();
+
+        assertThatThrownBy(() -> server.queue().settle(request)).hasMessageContaining("only to a Consume stream");
+    }
+
+    private static Settlement range(String token, Action action, int following) {
+        return settlement(token, action).toBuilder().setFollowing(following).build();
+    }
+
+    @Test
     void settleThatIsSentBeforeReadyWaitsForTheNewGroup() throws Exception {
         for (int group = 0; group < 10; group++) {
             Work work = open(init(1).setConsumerGroup("new-" + group), true);
 
-            work.settle(List.of(Message.newBuilder().setToken("stale").build()), Action.ACK);
+            work.settle(List.of(settlement("stale", Action.ACK)));
 
             assertThat(work.next().hasReady()).isTrue();
             assertThat(work.next().getSettled().getResults(0).hasFailed()).isTrue();

@@ -11,4 +11,9 @@ public final class MessageId {
     public static String of(PartitionId partition, long offset) {
         return partition.topicId() + "-" + partition.partition() + "-" + offset;
     }
+
+    /** Returns the text that precedes the offset in the ids of a partition. */
+    public static String prefixOf(PartitionId partition) {
+        return partition.topicId() + "-" + partition.partition() + "-";
+    }
 }

@@ -6,7 +6,6 @@ import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
-import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -139,8 +138,8 @@ public final class LeasedBatch {
             QueuedRecord message = new QueuedRecord(
                     topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), record.get());
             if (message.matches(filter, each.attempt())) {
-                String id = MessageId.of(partition, each.offset());
-                messages.add(new LeasedMessage(message, each.attempt(), id, id + tokenSuffix));
+
+                messages.add(new LeasedMessage(message, each.attempt(), tokenSuffix));
             } else {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.FILTER));
             }

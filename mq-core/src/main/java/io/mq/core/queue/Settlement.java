@@ -17,11 +17,22 @@ import java.util.Optional;
  *
  * @param delay the retry delay for a nack, or the new lease duration for a renewal
  * @param reason a human-readable failure reason, or the empty string
+ * @param following how many messages of the same lease, at the next offsets, are acked too
  */
-public record Settlement(String token, Action action, Optional<Duration> delay, String reason) {
+public record Settlement(String token, Action action, Optional<Duration> delay, String reason, int following) {
     public static final int PER_CALL_MAX = QueueContext.MESSAGES_MAX;
 
     private static final int REASON_CHARS_MAX = 1000;
+
+    public Settlement {
+        if (following != 0 && action != Action.ACK) {
+            throw Bounds.invalid("following", "applies only to an ack; omit it");
+        }
+    }
+
+    public Settlement(String token, Action action, Optional<Duration> delay, String reason) {
+        this(token, action, delay, reason, 0);
+    }
 
     public enum Action {
         ACK,

@@ -11,6 +11,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Settlement.Result;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,32 +34,45 @@ final class Settler {
         this.copier = new Copier(context);
     }
 
-    /** The settlements for one command, with their positions in the request. */
+    /** The settlements for one command, with their positions in the results. */
     private static final class Bundle {
         final List<MessageSettlement> messageSettlements = new ArrayList<>();
         final List<Integer> positions = new ArrayList<>();
         int reasonChars;
+
+        void add(MessageSettlement settlement, int position) {
+            messageSettlements.add(settlement);
+            positions.add(position);
+            reasonChars += settlement.reason().length();
+        }
     }
 
+    /** Returns one result for each message, so an ack of several messages has several results. */
     CompletableFuture<List<Result>> settle(Topic topic, String group, List<Settlement> settlements) {
-        Result[] results = new Result[settlements.size()];
+        Result[] results = new Result
+                [settlements.stream().mapToInt(each -> 1 + each.following()).sum()];
         Map<PartitionId, Bundle> bundles = new HashMap<>();
         List<CompletableFuture<Void>> submitted = new ArrayList<>();
-        for (int i = 0; i < results.length; i++) {
+        int position = 0;
+        for (Settlement requested : settlements) {
+            int count = 1 + requested.following();
             try {
-                Token token = Token.parse(settlements.get(i).token(), topic);
-                MessageSettlement settlement = settlements.get(i).toMessageSettlement(token);
+                Token token = Token.parse(requested.token(), topic);
+                MessageSettlement first = requested.toMessageSettlement(token);
                 Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
-                bundle.messageSettlements.add(settlement);
-                bundle.positions.add(i);
-                bundle.reasonChars += settlement.reason().length();
+                bundle.add(first, position);
+                for (int i = 1; i < count; i++) {
+                    bundle.add(
+                            new MessageSettlement(first.offset() + i, first.leaseId(), first.action()), position + i);
+                }
                 if (bundle.reasonChars > REASON_CHARS_MAX) {
                     submitted.add(submit(
                             topic, new QueueId(group, token.partition()), bundles.remove(token.partition()), results));
                 }
             } catch (BrokerException e) {
-                results[i] = Result.of(e);
+                Arrays.fill(results, position, position + count, Result.of(e));
             }
+            position += count;
         }
         bundles.forEach(
                 (partition, bundle) -> submitted.add(submit(topic, new QueueId(group, partition), bundle, results)));

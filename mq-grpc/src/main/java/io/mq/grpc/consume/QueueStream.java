@@ -42,6 +42,9 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     /** Null until the first request arrives. */
     private ConsumeInit init;
 
+    /** Read by delivery threads, which must not use {@link #init}. */
+    private volatile boolean isCompact;
+
     private Future<?> heartbeats = CompletableFuture.completedFuture(null);
 
     /**
@@ -109,6 +112,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private void begin(ConsumeInit requested) {
         ConsumeMessages.require(init == null, "init", "was sent twice; open another stream for another topic");
         init = ConsumeMessages.withConsumerId(requested, session);
+        isCompact = init.getCompact();
         int prefetch = Bounds.require("prefetch", init.getPrefetch(), 0, GroupSettings.PREFETCH_MAX);
         join(QueueMessages.request(init, client), OptionalInt.of(prefetch == 0 ? Integer.MAX_VALUE : prefetch));
     }
@@ -121,7 +125,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     private void settle(List<Settlement> settlements) {
-        int weight = 1 + settlements.size();
+        int weight = 1 + QueueMessages.countMessages(settlements);
         settling += weight;
         CompletableFuture<?> answered = QueueMessages.settle(
                         session,
@@ -171,7 +175,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     void joined(Membership member) {
         ConsumeResponse.Builder ready =
                 ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0).toBuilder();
-        ready.getReadyBuilder().setStreamId(member.streamId());
+        ready.getReadyBuilder().setStreamId(member.streamId()).setAcceptsAckRanges(true);
         sendResponse(ready);
         heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
             if (!hasEnded() && call.isReady()) {
@@ -224,7 +228,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         long bytes = messages.stream()
                 .mapToLong(leased -> leased.message().record().sizeInBytes())
                 .sum();
-        RawResponse response = WorkerResponses.leased(messages, leasedBatch.lease(), bytes);
+        RawResponse response = WorkerResponses.leased(messages, leasedBatch.lease(), bytes, isCompact);
         return () -> {
             credit.take(count, bytes);
             call.onNext(response);

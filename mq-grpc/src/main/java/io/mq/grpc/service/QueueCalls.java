@@ -62,7 +62,7 @@ public final class QueueCalls {
                                 session,
                                 request.getTopic(),
                                 request.getConsumerGroup(),
-                                request.getSettlementsList(),
+                                QueueMessages.requireNoRanges(request.getSettlementsList()),
                                 QueueMessages::toProto,
                                 responses.loop()),
                         Function.<SettleResponse>identity()));

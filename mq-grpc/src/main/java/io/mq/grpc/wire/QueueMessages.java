@@ -29,6 +29,10 @@ import java.util.stream.Collectors;
 public final class QueueMessages {
     private static final Settlement.Action[] ACTIONS = Settlement.Action.values();
 
+    private static final String TOO_MANY_MESSAGES =
+            "must cover at most %d messages, including the following ones; split the request"
+                    .formatted(Settlement.PER_CALL_MAX);
+
     private QueueMessages() {}
 
     public static WorkRequest request(ReceiveRequest request, String client) {
@@ -66,26 +70,42 @@ public final class QueueMessages {
     }
 
     public static Message toProto(LeasedMessage leased) {
-        return toProto(leased.message(), leased.messageId())
-                .setDeliveryAttempt(leased.attempt())
-                .setToken(leased.token())
+        Message.Builder message = toProto(leased.message());
+        return message.setDeliveryAttempt(leased.attempt())
+                .setToken(message.getMessageId() + leased.tokenSuffix())
                 .build();
     }
 
     static Message.Builder toProto(QueuedRecord message) {
-        return toProto(message, message.messageId());
-    }
 
-    private static Message.Builder toProto(QueuedRecord message, String id) {
         return RecordMessages.content(message.record())
                 .setTopic(message.topic().name())
                 .setPartition(message.partition())
                 .setOffset(message.offset())
-                .setMessageId(id)
+                .setMessageId(message.messageId())
                 .setTimestamp(Times.toProto(message.appendTime()));
     }
 
-    /** @param response builds the response from the settlements and their results */
+    /** Returns the number of messages that a request settles, after checking it against the limit. */
+    public static int countMessages(List<io.mq.proto.Settlement> requested) {
+        int count = Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
+        for (io.mq.proto.Settlement each : requested) {
+            count += Bounds.require("following", each.getFollowing(), 0, Settlement.PER_CALL_MAX - 1);
+        }
+        ConsumeMessages.require(count <= Settlement.PER_CALL_MAX, "settlements", TOO_MANY_MESSAGES);
+        return count;
+    }
+
+    /** Rejects ack ranges, with which tiny unary calls could cause much work. A stream bounds that work itself. */
+    public static List<io.mq.proto.Settlement> requireNoRanges(List<io.mq.proto.Settlement> requested) {
+        ConsumeMessages.require(
+                requested.stream().allMatch(each -> each.getFollowing() == 0),
+                "following",
+                "applies only to a Consume stream; list each message's token");
+        return requested;
+    }
+
+    /** @param response builds the response from the settlements and the results of their messages */
     public static <R> CompletableFuture<R> settle(
             Session session,
             String topic,
@@ -93,15 +113,17 @@ public final class QueueMessages {
             List<io.mq.proto.Settlement> requested,
             BiFunction<List<io.mq.proto.Settlement>, List<Settlement.Result>, R> response,
             Executor loop) {
-        Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
+        Settlement.Result[] results = new Settlement.Result[countMessages(requested)];
         List<Settlement> valid = new ArrayList<>(requested.size());
-        Settlement.Result[] results = new Settlement.Result[requested.size()];
-        for (int i = 0; i < results.length; i++) {
+        int position = 0;
+        for (io.mq.proto.Settlement each : requested) {
+            int count = 1 + each.getFollowing();
             try {
-                valid.add(settlement(requested.get(i)));
+                valid.add(settlement(each));
             } catch (BrokerException e) {
-                results[i] = Settlement.Result.of(e);
+                Arrays.fill(results, position, position + count, Settlement.Result.of(e));
             }
+            position += count;
         }
         return session.queues()
                 .settle(topic, group, valid)
@@ -119,7 +141,8 @@ public final class QueueMessages {
                 requested.getToken(),
                 constant("action", requested.getAction(), ACTIONS),
                 Times.optional("delay", requested.hasDelay(), requested.getDelay()),
-                requested.getReason());
+                requested.getReason(),
+                requested.getFollowing());
     }
 
     public static SettleResponse toProto(List<io.mq.proto.Settlement> requested, List<Settlement.Result> results) {

@@ -4,6 +4,9 @@ import com.google.protobuf.Timestamp;
 import io.mq.batch.EncodedHeaders;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.core.message.MessageId;
+import io.mq.core.message.Names;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
 import io.mq.core.queue.Settlement.Result;
@@ -14,13 +17,14 @@ import io.mq.proto.ReceiveResponse;
 import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
+import io.mq.proto.SharedFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
 /**
- * Encodes the {@link ConsumeResponse}s that have an entry for each queue message. They have the same content as the
- * protobuf objects of {@link QueueMessages}, which take longer to build and serialize.
+ * Encodes the {@link ConsumeResponse}s that have an entry for each queue message. Apart from the compact form and
+ * ack ranges, they equal the protobuf objects of {@link QueueMessages}, which take longer to build and serialize.
  */
 public final class WorkerResponses {
 
@@ -28,6 +32,8 @@ public final class WorkerResponses {
     private static final int MESSAGE_OVERHEAD_BYTES = 48;
 
     private static final int HEADER_OVERHEAD_BYTES = 12;
+    private static final int ID_AND_TOKEN_BYTES = 56;
+    private static final int SHARED_FIELDS_BYTES = Names.CHARS_MAX + ID_AND_TOKEN_BYTES;
     private static final int TYPICAL_RESULT_BYTES = 48;
 
     private static final int MAP_KEY = 1;
@@ -35,17 +41,36 @@ public final class WorkerResponses {
 
     private WorkerResponses() {}
 
-    /** @param creditBytes the total {@linkplain Record#sizeInBytes size} of the messages */
-    public static RawResponse leased(List<LeasedMessage> messages, Duration lease, long creditBytes) {
-        long expectedBytes = creditBytes;
+    /**
+     * @param creditBytes the total {@linkplain Record#sizeInBytes size} of the messages
+     * @param isCompact whether to write common fields once. There must then be at least one message, and all must
+     *     belong to one lease.
+     */
+    public static RawResponse leased(
+            List<LeasedMessage> messages, Duration lease, long creditBytes, boolean isCompact) {
+        long expectedBytes = creditBytes + (isCompact ? SHARED_FIELDS_BYTES : 0);
         for (LeasedMessage leased : messages) {
-            expectedBytes += overheadOf(leased);
+            expectedBytes += overheadOf(leased.message(), isCompact);
         }
         ProtoOutput out = new ProtoOutput(Math.toIntExact(expectedBytes));
+        if (isCompact) {
+            out.message(ReceiveResponse.SHARED_FIELD_NUMBER, sharedFields(messages.get(0)));
+        }
+        Instant previousTime = null;
         for (LeasedMessage leased : messages) {
+            QueuedRecord message = leased.message();
             int start = out.begin(ReceiveResponse.MESSAGES_FIELD_NUMBER);
-            writeContent(leased.message().record(), out);
-            writeDelivery(leased, out);
+            writeContent(message.record(), out);
+            out.number(Message.PARTITION_FIELD_NUMBER, message.partition());
+            out.number(Message.OFFSET_FIELD_NUMBER, message.offset());
+            out.number(Message.DELIVERY_ATTEMPT_FIELD_NUMBER, leased.attempt());
+            if (!isCompact) {
+                writeIdentifiers(leased, out);
+            }
+            if (!isCompact || !message.appendTime().equals(previousTime)) {
+                writeTimestamp(message.appendTime(), out);
+            }
+            previousTime = message.appendTime();
             out.end(start);
         }
         return () -> EncodedMessage.field(ConsumeResponse.LEASED_FIELD_NUMBER, out.written(), rest -> {
@@ -54,12 +79,20 @@ public final class WorkerResponses {
         });
     }
 
-    private static int overheadOf(LeasedMessage leased) {
+    private static int overheadOf(QueuedRecord message, boolean isCompact) {
         return MESSAGE_OVERHEAD_BYTES
-                + HEADER_OVERHEAD_BYTES * leased.message().record().headers().size()
-                + leased.message().topic().name().length()
-                + leased.messageId().length()
-                + leased.token().length();
+                + HEADER_OVERHEAD_BYTES * message.record().headers().size()
+                + (isCompact ? 0 : message.topic().name().length() + ID_AND_TOKEN_BYTES);
+    }
+
+    private static SharedFields sharedFields(LeasedMessage leased) {
+        Topic topic = leased.message().topic();
+        return SharedFields.newBuilder()
+                .setTopic(topic.name())
+                .setMessageIdPrefix(
+                        MessageId.prefixOf(topic.partition(leased.message().partition())))
+                .setTokenSuffix(leased.tokenSuffix())
+                .build();
     }
 
     private static void writeContent(Record record, ProtoOutput out) {
@@ -82,33 +115,51 @@ public final class WorkerResponses {
         }
     }
 
-    private static void writeDelivery(LeasedMessage leased, ProtoOutput out) {
-        QueuedRecord message = leased.message();
-        out.ascii(Message.TOPIC_FIELD_NUMBER, message.topic().name());
-        out.number(Message.PARTITION_FIELD_NUMBER, message.partition());
-        out.number(Message.OFFSET_FIELD_NUMBER, message.offset());
-        out.ascii(Message.MESSAGE_ID_FIELD_NUMBER, leased.messageId());
-        Instant time = message.appendTime();
+    private static void writeIdentifiers(LeasedMessage leased, ProtoOutput out) {
+        String id = leased.message().messageId();
+        out.ascii(Message.TOPIC_FIELD_NUMBER, leased.message().topic().name());
+        out.ascii(Message.MESSAGE_ID_FIELD_NUMBER, id);
+        out.ascii(Message.TOKEN_FIELD_NUMBER, id + leased.tokenSuffix());
+    }
+
+    private static void writeTimestamp(Instant time, ProtoOutput out) {
         int start = out.begin(Message.TIMESTAMP_FIELD_NUMBER);
         out.number(Timestamp.SECONDS_FIELD_NUMBER, time.getEpochSecond());
         out.number(Timestamp.NANOS_FIELD_NUMBER, time.getNano());
         out.end(start);
-        out.number(Message.DELIVERY_ATTEMPT_FIELD_NUMBER, leased.attempt());
-        out.ascii(Message.TOKEN_FIELD_NUMBER, leased.token());
     }
 
+    /** @param results one for each settled message */
     public static RawResponse settled(List<Settlement> requested, List<Result> results) {
-        ProtoOutput out = new ProtoOutput(TYPICAL_RESULT_BYTES * results.size());
-        for (int i = 0; i < results.size(); i++) {
+        ProtoOutput out = new ProtoOutput(TYPICAL_RESULT_BYTES * requested.size());
+        int position = 0;
+        for (Settlement settlement : requested) {
+            Result first = results.get(position++);
             int start = out.begin(SettleResponse.RESULTS_FIELD_NUMBER);
-            writeResult(requested.get(i), results.get(i), out);
+            out.string(SettleResult.TOKEN_FIELD_NUMBER, settlement.getToken());
+            out.number(SettleResult.ACTION_FIELD_NUMBER, settlement.getActionValue());
+            writeResult(first, out);
+            if (settlement.getFollowing() > 0) {
+                writeFollowing(first, results.subList(position, position + settlement.getFollowing()), out);
+                position += settlement.getFollowing();
+            }
             out.end(start);
         }
         return () -> EncodedMessage.field(ConsumeResponse.SETTLED_FIELD_NUMBER, out.written(), rest -> {});
     }
 
-    private static void writeResult(Settlement requested, Result result, ProtoOutput out) {
-        out.string(SettleResult.TOKEN_FIELD_NUMBER, requested.getToken());
+    private static void writeFollowing(Result first, List<Result> following, ProtoOutput out) {
+        if (following.stream().allMatch(first::equals)) {
+            return;
+        }
+        for (Result result : following) {
+            int start = out.begin(SettleResult.FOLLOWING_FIELD_NUMBER);
+            writeResult(result, out);
+            out.end(start);
+        }
+    }
+
+    private static void writeResult(Result result, ProtoOutput out) {
         if (result.state().isPresent()) {
             DeliveryState state = DeliveryState.valueOf(result.state().get().name());
             out.number(SettleResult.STATE_FIELD_NUMBER, state.getNumber());
@@ -118,6 +169,5 @@ public final class WorkerResponses {
                     SettleResult.FAILED_FIELD_NUMBER,
                     StatusMapping.toFailed(result.failure().get()));
         }
-        out.number(SettleResult.ACTION_FIELD_NUMBER, requested.getActionValue());
     }
 }

@@ -17,6 +17,7 @@ import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Message;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
+import io.mq.proto.SharedFields;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,6 +46,35 @@ class WorkerResponsesTest {
             assertSameAsGenerated(Stream.generate(() -> message(random.nextInt(200), random.nextInt(4)))
                     .limit(count)
                     .toList());
+        }
+    }
+
+    @Test
+    void compactResponseOmitsOnlyWhatCanBeDerived() throws IOException {
+        List<LeasedMessage> messages = IntStream.range(0, 6)
+                .mapToObj(i -> new LeasedMessage(
+                        new QueuedRecord(
+                                TOPIC,
+                                17,
+                                3L * i,
+                                Instant.ofEpochMilli(i / 2 % 2),
+                                message(i, i).message().record()),
+                        i,
+                        "-f0"))
+                .toList();
+
+        ReceiveResponse compact = ConsumeResponse.parseFrom(
+                        WorkerResponses.leased(messages, Duration.ZERO, 0, true).stream())
+                .getLeased();
+
+        SharedFields shared = compact.getShared();
+        for (int i = 0; i < messages.size(); i++) {
+            Message.Builder full = QueueMessages.toProto(messages.get(i)).toBuilder();
+            assertThat(shared.getTopic()).isEqualTo(full.getTopic());
+            assertThat(shared.getMessageIdPrefix() + full.getOffset()).isEqualTo(full.getMessageId());
+            assertThat(full.getMessageId() + shared.getTokenSuffix()).isEqualTo(full.getToken());
+            full.clearTopic().clearMessageId().clearToken();
+            assertThat(compact.getMessages(i)).isEqualTo((i % 2 == 0 ? full : full.clearTimestamp()).build());
         }
     }
 
@@ -99,7 +129,7 @@ class WorkerResponsesTest {
         ConsumeResponse expected = ConsumeResponse.newBuilder()
                 .setLeased(QueueMessages.toProto(messages, lease).toBuilder().setCreditBytes(creditBytes))
                 .build();
-        assertThat(ConsumeResponse.parseFrom(WorkerResponses.leased(messages, lease, creditBytes).stream()))
+        assertThat(ConsumeResponse.parseFrom(WorkerResponses.leased(messages, lease, creditBytes, false).stream()))
                 .isEqualTo(ConsumeResponse.parseFrom(expected.toByteString()));
     }
 
@@ -115,7 +145,7 @@ class WorkerResponsesTest {
                 Instant.ofEpochMilli(random.nextLong() >> random.nextInt(20, 64)),
                 RecordCodec.decodeCompactly(
                         RecordBatch.of(List.of(record)).records().get(0)));
-        return new LeasedMessage(stored, random.nextInt(200), stored.messageId(), stored.messageId() + "-f0");
+        return new LeasedMessage(stored, random.nextInt(200), "-f0");
     }
 
     private String text() {

@@ -1,5 +1,6 @@
 package io.mq.client.internal.worker;
 
+import com.google.protobuf.Timestamp;
 import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
 import io.mq.client.SettleException;
@@ -8,7 +9,6 @@ import io.mq.client.internal.support.Times;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -52,12 +52,17 @@ final class HeldLeases implements Settler.Owner {
     }
 
     List<Lease> receive(ReceiveResponse leased) {
-        Duration length = Times.of(leased.getLease());
-        long now = System.nanoTime();
+        Lease.Response response = new Lease.Response(
+                arrived,
+                leased.hasShared() ? leased.getShared() : null,
+                Times.of(leased.getLease()),
+                System.nanoTime());
         List<Lease> received = new ArrayList<>(leased.getMessagesCount());
-        long first = arrived;
+        Timestamp timestamp = Timestamp.getDefaultInstance();
         for (io.mq.proto.Message message : leased.getMessagesList()) {
-            received.add(new Lease(session, message, arrived++, first, length, now));
+            // A compact response does not repeat a timestamp.
+            timestamp = message.hasTimestamp() ? message.getTimestamp() : timestamp;
+            received.add(new Lease(session, message, timestamp, arrived++, response));
         }
         held.addAll(received);
         return received;
@@ -88,7 +93,7 @@ final class HeldLeases implements Settler.Owner {
     /** Returns one token from each server response of which a lease is still held. */
     Collection<String> tokenOfEachResponse() {
         Map<Long, String> tokens = new HashMap<>();
-        held.forEach(lease -> tokens.putIfAbsent(lease.firstOfResponse, lease.token));
+        held.forEach(lease -> tokens.computeIfAbsent(lease.response.firstNumber(), first -> lease.token()));
         return tokens.values();
     }
 

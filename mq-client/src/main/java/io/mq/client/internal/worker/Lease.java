@@ -1,10 +1,12 @@
 package io.mq.client.internal.worker;
 
+import com.google.protobuf.Timestamp;
 import io.mq.client.LeasedMessage;
 import io.mq.client.internal.support.FailureReasons;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
+import io.mq.proto.SharedFields;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,15 +40,24 @@ public final class Lease {
         TRANSACTED
     }
 
+    /**
+     * What the leases of one server response have in common.
+     *
+     * @param firstNumber the {@link #number} of the first lease
+     * @param shared null unless the response is compact
+     */
+    record Response(long firstNumber, SharedFields shared, Duration length, long arrivedNanos) {}
+
     final WorkerSession session;
     final LeasedMessage message;
-    final String token;
+
+    /** Empty if the message came in a compact response. */
+    private final String receivedToken;
 
     /** The sequence number of this lease within the worker, in order of arrival. */
     final long number;
 
-    /** The number of the first lease in the server response that brought this one. */
-    final long firstOfResponse;
+    final Response response;
 
     /**
      * The lease of the next message with the same key, among the messages that arrived in one server response. Null if
@@ -77,26 +88,22 @@ public final class Lease {
     /** Why the application could not process the message, or null. Written by the application's thread. */
     private volatile String failureReason;
 
-    private final Duration length;
     private Phase phase = Phase.WAITING;
 
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
-    Lease(
-            WorkerSession session,
-            io.mq.proto.Message leased,
-            long number,
-            long firstOfResponse,
-            Duration length,
-            long nowNanos) {
+    Lease(WorkerSession session, io.mq.proto.Message leased, Timestamp timestamp, long number, Response response) {
         this.session = session;
-        this.message = new LeasedMessage(leased, this);
-        this.token = leased.getToken();
+        this.message = new LeasedMessage(leased, response.shared, timestamp, this);
+        this.receivedToken = leased.getToken();
         this.number = number;
-        this.firstOfResponse = firstOfResponse;
-        this.length = length;
-        this.endNanos = nowNanos + length.toNanos();
+        this.response = response;
+        this.endNanos = response.arrivedNanos + response.length.toNanos();
+    }
+
+    String token() {
+        return response.shared == null ? receivedToken : message.messageId() + response.shared.getTokenSuffix();
     }
 
     /** Cheaper than the identity hash, whose first use is a call into the JVM. */
@@ -122,11 +129,23 @@ public final class Lease {
     }
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
-    Settlement toSettlement() {
+    Settlement.Builder toSettlement() {
         Settlement.Builder request = settlement == null
-                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(length))
+                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(response.length))
                 : settlement.toBuilder();
-        return request.setToken(token).build();
+        return request.setToken(token());
+    }
+
+    /** Returns whether one ack range can cover the previous lease and this one. */
+    boolean extendsAckOf(Lease previous) {
+        return isAcked()
+                && previous.isAcked()
+                && response.firstNumber == previous.response.firstNumber
+                && message.offset() == previous.message.offset() + 1;
+    }
+
+    boolean isAcked() {
+        return settlement != null && settlement.getAction() == Action.ACK;
     }
 
     /** Returns whether the lease has a settlement other than an ack. */
@@ -165,7 +184,7 @@ public final class Lease {
      * Returns true once a third of the lease has elapsed. Renewing that early leaves time to retry a failed renewal.
      */
     synchronized boolean isRenewalDue(long nowNanos) {
-        return endNanos - nowNanos < length.toNanos() / 3 * 2;
+        return endNanos - nowNanos < response.length.toNanos() / 3 * 2;
     }
 
     /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
@@ -178,7 +197,7 @@ public final class Lease {
      * submitted to the listener again.
      */
     synchronized boolean renewed(long askedNanos) {
-        endNanos = askedNanos + length.toNanos();
+        endNanos = askedNanos + response.length.toNanos();
         if (phase != Phase.IN_DOUBT) {
             return false;
         }

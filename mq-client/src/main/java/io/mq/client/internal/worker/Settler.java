@@ -10,11 +10,10 @@ import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.ProtoEnums;
 import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
-import io.mq.proto.Settlement;
-import io.mq.proto.Settlement.Action;
 import io.mq.proto.Settlements;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -85,10 +84,12 @@ final class Settler {
         }
     }
 
-    private record Frame(PendingSettlements queue, List<Lease> leases, Settlements settlements, long sentNanos) {
+    /** @param renewals the indexes of the leases that the frame renews */
+    private record Frame(
+            PendingSettlements queue, List<Lease> leases, BitSet renewals, Settlements settlements, long sentNanos) {
 
         boolean isRenewal(int index) {
-            return settlements.getSettlements(index).getAction() == Action.RENEW;
+            return renewals.get(index);
         }
     }
 
@@ -103,6 +104,8 @@ final class Settler {
     /** The frames in flight, keyed by the lease token of their first settlement. */
     private final Map<String, Frame> inFlight = new HashMap<>();
 
+    private boolean usesAckRanges;
+
     /**
      * Creates a settler.
      *
@@ -112,6 +115,11 @@ final class Settler {
         this.connection = connection;
         this.owner = owner;
         this.onRetry = onRetry;
+    }
+
+    /** Must be called for each new stream, because the nodes of a cluster may run different versions. */
+    void setAckRanges(boolean areAccepted) {
+        usesAckRanges = areAccepted;
     }
 
     /**
@@ -132,11 +140,11 @@ final class Settler {
      * excluding renewals.
      */
     int send(ConsumeCall call) {
-        List<Frame> frames = due.stream().map(Settler::nextFrame).toList();
+        List<Frame> frames = due.stream().map(this::nextFrame).toList();
         due.clear();
         int settlements = 0;
         for (Frame frame : frames) {
-            inFlight.put(frame.leases.get(0).token, frame);
+            inFlight.put(frame.leases.get(0).token(), frame);
             for (Lease lease : frame.leases) {
                 if (lease.settlement != null && !lease.settlementSent) {
                     lease.settlementSent = true;
@@ -148,26 +156,39 @@ final class Settler {
         return settlements;
     }
 
-    private static Frame nextFrame(PendingSettlements queue) {
+    private Frame nextFrame(PendingSettlements queue) {
+        List<Lease> leases = takeLeases(queue);
+        BitSet renewals = new BitSet();
+        Settlements.Builder settlements = Settlements.newBuilder();
+        for (int first = 0; first < leases.size(); ) {
+            int last = first;
+            while (usesAckRanges
+                    && last + 1 < leases.size()
+                    && leases.get(last + 1).extendsAckOf(leases.get(last))) {
+                last++;
+            }
+            renewals.set(first, leases.get(first).settlement == null);
+            settlements.addSettlements(leases.get(first).toSettlement().setFollowing(last - first));
+            first = last + 1;
+        }
+        queue.busy = true;
+        return new Frame(queue, leases, renewals, settlements.build(), System.nanoTime());
+    }
+
+    /** Removes the leases that fit into a frame, and returns them in the order in which to send them. */
+    private static List<Lease> takeLeases(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
-        List<Settlement> settlements = new ArrayList<>();
         queue.sort();
+        // The tokens of a partition have about the same length, and most are never built.
+        int tokenBytes = queue.waiting.getLast().token().length();
         int bytes = 0;
         while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
             Lease lease = pollNext(queue.waiting);
             lease.isAwaitingFrame = false;
-            Settlement settlement = lease.toSettlement();
-            int index = indexFor(lease, leases);
-            leases.add(index, lease);
-            settlements.add(index, settlement);
-            bytes += settlement.getSerializedSize();
+            leases.add(indexFor(lease, leases), lease);
+            bytes += lease.isAcked() ? tokenBytes : lease.toSettlement().build().getSerializedSize();
         }
-        queue.busy = true;
-        return new Frame(
-                queue,
-                leases,
-                Settlements.newBuilder().addAllSettlements(settlements).build(),
-                System.nanoTime());
+        return leases;
     }
 
     /** Failures of keyed messages that need several frames also go newest first. */
@@ -193,9 +214,10 @@ final class Settler {
 
     void onResponse(SettleResponse response) {
         Frame frame = inFlight.remove(response.getResults(0).getToken());
+        List<SettleResult> results = resultOfEachLease(frame, response);
         MqException transientFailure = null;
         for (int i = 0; i < frame.leases.size(); i++) {
-            SettleResult result = response.getResults(i);
+            SettleResult result = results.get(i);
             MqException failure = result.hasFailed() ? Errors.of(result.getFailed()) : null;
             if (failure != null && (failure.isRetryable() || failure.isOutcomeUnknown())) {
                 transientFailure = failure;
@@ -215,6 +237,18 @@ final class Settler {
                     free(frame.queue);
                     onRetry.run();
                 });
+    }
+
+    private static List<SettleResult> resultOfEachLease(Frame frame, SettleResponse response) {
+        List<SettleResult> results = new ArrayList<>(frame.leases.size());
+        for (int i = 0; i < response.getResultsCount(); i++) {
+            SettleResult result = response.getResults(i);
+            results.add(result);
+            for (int next = 0; next < frame.settlements.getSettlements(i).getFollowing(); next++) {
+                results.add(result.getFollowingCount() == 0 ? result : result.getFollowing(next));
+            }
+        }
+        return results;
     }
 
     private void complete(Frame frame, int index, SettleResult result, MqException failure) {

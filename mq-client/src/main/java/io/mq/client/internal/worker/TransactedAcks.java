@@ -21,7 +21,7 @@ public final class TransactedAcks {
 
     /** Returns the length of the text that the lease would add to the request. */
     public int charsOf(Lease lease) {
-        return lease.token.length()
+        return lease.token().length()
                 + (needsEntry(lease)
                         ? lease.message.topic().length() + lease.session.group().length()
                         : 0);
@@ -44,7 +44,7 @@ public final class TransactedAcks {
             TransactionAcks.Builder entry = TransactionAcks.newBuilder()
                     .setTopic(leases.get(0).message.topic())
                     .setConsumerGroup(session.group());
-            leases.forEach(lease -> entry.addTokens(lease.token));
+            leases.forEach(lease -> entry.addTokens(lease.token()));
             entries.add(entry.build());
         });
         return entries;

@@ -68,7 +68,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     boolean closing;
 
     WorkerSession(ConsumeInit.Builder init, Connection connection) {
-        this.init = init.setAckMode(io.mq.proto.AckMode.QUEUE);
+        this.init = init.setAckMode(io.mq.proto.AckMode.QUEUE).setCompact(true);
         this.connection = connection;
         this.stream = new ReconnectingStream<>(connection, this);
         this.heartbeatMonitor = new HeartbeatMonitor(connection.loop(), stream);
@@ -163,6 +163,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private void opened(ConsumeReady ready) {
         lastReady = ready;
+        leases.settler().setAckRanges(ready.getAcceptsAckRanges());
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
