@@ -74,7 +74,7 @@ class AckRangesTest {
                             .setReason("LEASE_LOST"));
             respond(ConsumeResponse.newBuilder()
                     .setSettled(SettleResponse.newBuilder()
-                            .addResults(done("2-a").addFollowing(lost).addFollowing(done("")))
+                            .addResults(done("2-a").addFollowingResults(lost).addFollowingResults(done("")))
                             .addResults(done("6-a"))
                             .addResults(done("7-b"))));
 
@@ -138,7 +138,7 @@ class AckRangesTest {
 
     private List<String> nextRequest() throws InterruptedException {
         return requests.take().stream()
-                .map(each -> each.getToken() + "+" + each.getFollowing())
+                .map(each -> each.getToken() + "+" + each.getFollowingCount())
                 .toList();
     }
 

@@ -142,12 +142,25 @@ class QueueStreamTest {
         assertThat(results)
                 .extracting(result -> result.getFailed().getReason())
                 .containsExactly("INVALID_FIELD", "INVALID_FIELD", "", "");
-        assertThat(results).extracting(SettleResult::getFollowingCount).containsExactly(0, 0, 0, 2);
-        assertThat(results.get(3).getFollowingList())
+        assertThat(results).extracting(SettleResult::getFollowingResultsCount).containsExactly(0, 0, 0, 2);
+        assertThat(results.get(3).getFollowingResultsList())
                 .extracting(result -> result.getFailed().getReason())
                 .containsExactly("", "LEASE_LOST");
         assertThat(statistics().getAcknowledged()).isEqualTo(5);
         assertThat(statistics().getLeased()).isOne();
+    }
+
+    @Test
+    void repeatedAckRangeGetsASingleError() throws Exception {
+        server.fill("t", 3, 10);
+        Work work = ready(init(0));
+        Settlement range = range(work.pull(3).get(0).getToken(), Action.ACK, 2);
+
+        work.settle(List.of(range, range));
+
+        SettleResult repeated = work.next().getSettled().getResults(1);
+        assertThat(repeated.getFailed().getReason()).isEqualTo("LEASE_LOST");
+        assertThat(repeated.getFollowingResultsList()).isEmpty();
     }
 
     @ParameterizedTest
@@ -157,7 +170,7 @@ class QueueStreamTest {
 
         work.settle(List.of(range("a", Action.ACK, 499), range("b", Action.ACK, following)));
 
-        assertThat(work.awaitFailure()).hasMessageContainingAll("INVALID_ARGUMENT", "following");
+        assertThat(work.awaitFailure()).hasMessageContainingAll("INVALID_ARGUMENT", "following_count");
     }
 
     @Test
@@ -172,7 +185,9 @@ class QueueStreamTest {
     }
 
     private static Settlement range(String token, Action action, int following) {
-        return settlement(token, action).toBuilder().setFollowing(following).build();
+        return settlement(token, action).toBuilder()
+                .setFollowingCount(following)
+                .build();
     }
 
     @Test

@@ -138,7 +138,6 @@ public final class LeasedBatch {
             QueuedRecord message = new QueuedRecord(
                     topic, partition.partition(), each.offset(), Instant.ofEpochMilli(each.appendedAt()), record.get());
             if (message.matches(filter, each.attempt())) {
-
                 messages.add(new LeasedMessage(message, each.attempt(), tokenSuffix));
             } else {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.FILTER));

@@ -286,6 +286,7 @@ public final class Membership extends Member {
                 .filter(each -> each.heldMax() < Integer.MAX_VALUE)
                 .forEach(each -> suspects.add(
                         new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone())));
+        // A compact response relies on getting only one share, whose messages have the same partition and lease id.
         worker.take(leasedBatch(topic, List.of(share)));
     }
 

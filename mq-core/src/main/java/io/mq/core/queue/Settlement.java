@@ -26,7 +26,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
 
     public Settlement {
         if (following != 0 && action != Action.ACK) {
-            throw Bounds.invalid("following", "applies only to an ack; omit it");
+            throw Bounds.invalid("following_count", "applies only to an ack; omit it");
         }
     }
 

@@ -83,10 +83,17 @@ final class Settler {
         return settleWithinMemory(topic, queue, bundle)
                 .thenCompose(states -> afterDeadLettering(topic, queue, states))
                 .handle((states, failure) -> {
+                    // The messages share one error, so that the response to an ack range need not repeat it.
+                    Result failed = null;
                     for (int i = 0; i < bundle.positions.size(); i++) {
-                        results[bundle.positions.get(i)] = failure == null
-                                ? states.get(i).map(Result::of).orElseGet(() -> Result.of(leaseLost()))
-                                : Result.of(Failures.toBrokerException(failure, "the message cannot be settled"));
+                        Optional<DeliveryState> state = failure == null ? states.get(i) : Optional.empty();
+                        if (state.isEmpty() && failed == null) {
+                            failed = Result.of(
+                                    failure == null
+                                            ? leaseLost()
+                                            : Failures.toBrokerException(failure, "the message cannot be settled"));
+                        }
+                        results[bundle.positions.get(i)] = state.isPresent() ? Result.of(state.get()) : failed;
                     }
                     return null;
                 });

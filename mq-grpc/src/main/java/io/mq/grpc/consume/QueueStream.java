@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 public final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
     /**
      * The stream stops reading requests when this many settlements are outstanding. A settlement is outstanding while
-     * it is in progress or its response is still in the send buffer.
+     * it is in progress or its response is still in the send buffer. An ack range counts once for each message.
      */
     private static final int PENDING_SETTLEMENTS_MAX = 4000;
 

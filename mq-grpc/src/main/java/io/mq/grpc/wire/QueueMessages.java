@@ -30,7 +30,7 @@ public final class QueueMessages {
     private static final Settlement.Action[] ACTIONS = Settlement.Action.values();
 
     private static final String TOO_MANY_MESSAGES =
-            "must cover at most %d messages, including the following ones; split the request"
+            "must cover at most %d messages, including each following_count; split the request"
                     .formatted(Settlement.PER_CALL_MAX);
 
     private QueueMessages() {}
@@ -77,7 +77,6 @@ public final class QueueMessages {
     }
 
     static Message.Builder toProto(QueuedRecord message) {
-
         return RecordMessages.content(message.record())
                 .setTopic(message.topic().name())
                 .setPartition(message.partition())
@@ -90,7 +89,7 @@ public final class QueueMessages {
     public static int countMessages(List<io.mq.proto.Settlement> requested) {
         int count = Bounds.require("settlements", requested.size(), 0, Settlement.PER_CALL_MAX);
         for (io.mq.proto.Settlement each : requested) {
-            count += Bounds.require("following", each.getFollowing(), 0, Settlement.PER_CALL_MAX - 1);
+            count += Bounds.require("following_count", each.getFollowingCount(), 0, Settlement.PER_CALL_MAX - 1);
         }
         ConsumeMessages.require(count <= Settlement.PER_CALL_MAX, "settlements", TOO_MANY_MESSAGES);
         return count;
@@ -99,8 +98,8 @@ public final class QueueMessages {
     /** Rejects ack ranges, with which tiny unary calls could cause much work. A stream bounds that work itself. */
     public static List<io.mq.proto.Settlement> requireNoRanges(List<io.mq.proto.Settlement> requested) {
         ConsumeMessages.require(
-                requested.stream().allMatch(each -> each.getFollowing() == 0),
-                "following",
+                requested.stream().allMatch(each -> each.getFollowingCount() == 0),
+                "following_count",
                 "applies only to a Consume stream; list each message's token");
         return requested;
     }
@@ -117,7 +116,7 @@ public final class QueueMessages {
         List<Settlement> valid = new ArrayList<>(requested.size());
         int position = 0;
         for (io.mq.proto.Settlement each : requested) {
-            int count = 1 + each.getFollowing();
+            int count = 1 + each.getFollowingCount();
             try {
                 valid.add(settlement(each));
             } catch (BrokerException e) {
@@ -142,7 +141,7 @@ public final class QueueMessages {
                 constant("action", requested.getAction(), ACTIONS),
                 Times.optional("delay", requested.hasDelay(), requested.getDelay()),
                 requested.getReason(),
-                requested.getFollowing());
+                requested.getFollowingCount());
     }
 
     public static SettleResponse toProto(List<io.mq.proto.Settlement> requested, List<Settlement.Result> results) {

@@ -44,7 +44,7 @@ public final class WorkerResponses {
     /**
      * @param creditBytes the total {@linkplain Record#sizeInBytes size} of the messages
      * @param isCompact whether to write common fields once. There must then be at least one message, and all must
-     *     belong to one lease.
+     *     have the same partition and lease id.
      */
     public static RawResponse leased(
             List<LeasedMessage> messages, Duration lease, long creditBytes, boolean isCompact) {
@@ -139,9 +139,9 @@ public final class WorkerResponses {
             out.string(SettleResult.TOKEN_FIELD_NUMBER, settlement.getToken());
             out.number(SettleResult.ACTION_FIELD_NUMBER, settlement.getActionValue());
             writeResult(first, out);
-            if (settlement.getFollowing() > 0) {
-                writeFollowing(first, results.subList(position, position + settlement.getFollowing()), out);
-                position += settlement.getFollowing();
+            if (settlement.getFollowingCount() > 0) {
+                writeFollowing(first, results.subList(position, position + settlement.getFollowingCount()), out);
+                position += settlement.getFollowingCount();
             }
             out.end(start);
         }
@@ -153,7 +153,7 @@ public final class WorkerResponses {
             return;
         }
         for (Result result : following) {
-            int start = out.begin(SettleResult.FOLLOWING_FIELD_NUMBER);
+            int start = out.begin(SettleResult.FOLLOWING_RESULTS_FIELD_NUMBER);
             writeResult(result, out);
             out.end(start);
         }

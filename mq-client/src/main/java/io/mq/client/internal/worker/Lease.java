@@ -46,7 +46,7 @@ public final class Lease {
      * @param firstNumber the {@link #number} of the first lease
      * @param shared null unless the response is compact
      */
-    record Response(long firstNumber, SharedFields shared, Duration length, long arrivedNanos) {}
+    record Response(long firstNumber, SharedFields shared, Duration leaseDuration, long arrivedNanos) {}
 
     final WorkerSession session;
     final LeasedMessage message;
@@ -99,7 +99,7 @@ public final class Lease {
         this.receivedToken = leased.getToken();
         this.number = number;
         this.response = response;
-        this.endNanos = response.arrivedNanos + response.length.toNanos();
+        this.endNanos = response.arrivedNanos + response.leaseDuration.toNanos();
     }
 
     String token() {
@@ -131,20 +131,20 @@ public final class Lease {
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
     Settlement.Builder toSettlement() {
         Settlement.Builder request = settlement == null
-                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(response.length))
+                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(response.leaseDuration))
                 : settlement.toBuilder();
         return request.setToken(token());
     }
 
     /** Returns whether one ack range can cover the previous lease and this one. */
     boolean extendsAckOf(Lease previous) {
-        return isAcked()
-                && previous.isAcked()
+        return hasAck()
+                && previous.hasAck()
                 && response.firstNumber == previous.response.firstNumber
                 && message.offset() == previous.message.offset() + 1;
     }
 
-    boolean isAcked() {
+    boolean hasAck() {
         return settlement != null && settlement.getAction() == Action.ACK;
     }
 
@@ -184,7 +184,7 @@ public final class Lease {
      * Returns true once a third of the lease has elapsed. Renewing that early leaves time to retry a failed renewal.
      */
     synchronized boolean isRenewalDue(long nowNanos) {
-        return endNanos - nowNanos < response.length.toNanos() / 3 * 2;
+        return endNanos - nowNanos < response.leaseDuration.toNanos() / 3 * 2;
     }
 
     /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
@@ -197,7 +197,7 @@ public final class Lease {
      * submitted to the listener again.
      */
     synchronized boolean renewed(long askedNanos) {
-        endNanos = askedNanos + response.length.toNanos();
+        endNanos = askedNanos + response.leaseDuration.toNanos();
         if (phase != Phase.IN_DOUBT) {
             return false;
         }

@@ -118,8 +118,8 @@ final class Settler {
     }
 
     /** Must be called for each new stream, because the nodes of a cluster may run different versions. */
-    void setAckRanges(boolean areAccepted) {
-        usesAckRanges = areAccepted;
+    void setServerAcceptsAckRanges(boolean accepts) {
+        usesAckRanges = accepts;
     }
 
     /**
@@ -168,7 +168,7 @@ final class Settler {
                 last++;
             }
             renewals.set(first, leases.get(first).settlement == null);
-            settlements.addSettlements(leases.get(first).toSettlement().setFollowing(last - first));
+            settlements.addSettlements(leases.get(first).toSettlement().setFollowingCount(last - first));
             first = last + 1;
         }
         queue.busy = true;
@@ -179,14 +179,14 @@ final class Settler {
     private static List<Lease> takeLeases(PendingSettlements queue) {
         List<Lease> leases = new ArrayList<>();
         queue.sort();
-        // The tokens of a partition have about the same length, and most are never built.
+        // Estimate each ack's size from one token, to avoid building the tokens that a range omits.
         int tokenBytes = queue.waiting.getLast().token().length();
         int bytes = 0;
         while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
             Lease lease = pollNext(queue.waiting);
             lease.isAwaitingFrame = false;
             leases.add(indexFor(lease, leases), lease);
-            bytes += lease.isAcked() ? tokenBytes : lease.toSettlement().build().getSerializedSize();
+            bytes += lease.hasAck() ? tokenBytes : lease.toSettlement().build().getSerializedSize();
         }
         return leases;
     }
@@ -244,8 +244,8 @@ final class Settler {
         for (int i = 0; i < response.getResultsCount(); i++) {
             SettleResult result = response.getResults(i);
             results.add(result);
-            for (int next = 0; next < frame.settlements.getSettlements(i).getFollowing(); next++) {
-                results.add(result.getFollowingCount() == 0 ? result : result.getFollowing(next));
+            for (int next = 0; next < frame.settlements.getSettlements(i).getFollowingCount(); next++) {
+                results.add(result.getFollowingResultsCount() == 0 ? result : result.getFollowingResults(next));
             }
         }
         return results;

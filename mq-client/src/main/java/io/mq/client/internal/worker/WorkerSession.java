@@ -163,7 +163,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private void opened(ConsumeReady ready) {
         lastReady = ready;
-        leases.settler().setAckRanges(ready.getAcceptsAckRanges());
+        leases.settler().setServerAcceptsAckRanges(ready.getAcceptsAckRanges());
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
