@@ -37,7 +37,6 @@ public record Token(PartitionId partition, long offset, long leaseId) {
     private static long parseDecimal(String text, int from, int to) {
         if (from >= to) {
             // The number is empty, or the dash after it is missing.
-
             throw new NumberFormatException();
         }
         long number = 0;
