@@ -101,7 +101,8 @@ final class QueueWorker implements Probe {
     Leases open(Connection connection) {
         String name = kind + "-" + ledger.now();
         return switch (kind) {
-            case STREAM, KEY_RUNS -> StreamLeases.open(connection, ledger, name, kind == Kind.KEY_RUNS);
+            case STREAM, KEY_RUNS ->
+                StreamLeases.open(connection, ledger, name, kind == Kind.KEY_RUNS, random.nextBoolean());
             case UNARY -> new UnaryLeases(connection, ledger, name, LEASE_MILLIS);
             case STEADY -> new UnaryLeases(connection, ledger, name, STEADY_LEASE_MILLIS);
         };

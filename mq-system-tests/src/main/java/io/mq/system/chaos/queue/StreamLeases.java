@@ -12,6 +12,7 @@ import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlements;
 import io.mq.system.chaos.workload.Connection;
+import io.mq.system.chaos.workload.QueueReport.Count;
 import io.mq.system.chaos.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,8 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
     private static final int RESPONSE_TIMEOUT_MILLIS = 20_000;
 
     private final long openedAt;
+    private final QueueLedger ledger;
+    private final CompactForm compactForm = new CompactForm();
     private final BlockingQueue<List<Message>> leased = new LinkedBlockingQueue<>();
     private final BlockingQueue<List<SettleResult>> settled = new LinkedBlockingQueue<>();
     private ClientCallStreamObserver<ConsumeRequest> call;
@@ -38,19 +41,22 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
      */
     private volatile Status end = Status.OK;
 
-    private StreamLeases(long openedAt) {
-        this.openedAt = openedAt;
+    private StreamLeases(QueueLedger ledger) {
+        this.ledger = ledger;
+        this.openedAt = ledger.now();
     }
 
-    static StreamLeases open(Connection connection, QueueLedger ledger, String consumer, boolean hasKeyRuns) {
-        StreamLeases leases = new StreamLeases(ledger.now());
+    static StreamLeases open(
+            Connection connection, QueueLedger ledger, String consumer, boolean hasKeyRuns, boolean isCompact) {
+        StreamLeases leases = new StreamLeases(ledger);
         ConsumeInit.Builder init = ConsumeInit.newBuilder()
                 .addTopics(Workload.TOPIC)
                 .setConsumerGroup(QueueWorkload.GROUP)
                 .setConsumerId(consumer)
                 .setAckMode(AckMode.QUEUE)
                 .setPrefetch(PREFETCH)
-                .setKeyRuns(hasKeyRuns);
+                .setKeyRuns(hasKeyRuns)
+                .setCompact(isCompact);
         connection
                 .async()
                 .consume(leases)
@@ -69,10 +75,14 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
 
     @Override
     public List<SettleResult> settle(List<Settlement> settlements) {
+        List<Settlement> ranges = compactForm.toRanges(settlements);
+        ranges.stream().filter(range -> range.getFollowingCount() > 0).forEach(range -> ledger.count(Count.ACK_RANGES));
         call.onNext(ConsumeRequest.newBuilder()
-                .setSettle(Settlements.newBuilder().addAllSettlements(settlements))
+                .setSettle(Settlements.newBuilder().addAllSettlements(ranges))
                 .build());
-        return poll(settled, RESPONSE_TIMEOUT_MILLIS).orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
+        List<SettleResult> results =
+                poll(settled, RESPONSE_TIMEOUT_MILLIS).orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
+        return CompactForm.resultOfEachMessage(ranges, results);
     }
 
     private <T> Optional<List<T>> poll(BlockingQueue<List<T>> queue, int millis) {
@@ -109,7 +119,7 @@ final class StreamLeases implements Leases, ClientResponseObserver<ConsumeReques
     @Override
     public void onNext(ConsumeResponse response) {
         if (response.hasLeased()) {
-            leased.add(response.getLeased().getMessagesList());
+            leased.add(compactForm.withTokens(response.getLeased()));
         } else if (response.hasSettled()) {
             settled.add(response.getSettled().getResultsList());
         }

@@ -21,6 +21,7 @@ public record QueueReport(Map<Count, Long> counts) {
         SCHEDULED("acknowledged messages that were published with a delay"),
         DELIVERED("deliveries that a worker saw"),
         ACKED("confirmed acks"),
+        ACK_RANGES("acks sent for several messages at once"),
         NACKED("confirmed nacks"),
         LEASES_LOST("late or repeated settlements"),
         CRASHES("times that a worker crashed with leased messages"),
