@@ -157,7 +157,7 @@ public final class Queues {
     /** Settles messages and returns one result per settlement, in the same order. */
     public CompletableFuture<List<Settlement.Result>> settle(
             String topicName, String group, List<Settlement> settlements) {
-        Bounds.require("settlements", settlements.size(), 0, Settlement.PER_CALL_MAX);
+        Bounds.require("settlements", Settlement.countMessages(settlements), 0, Settlement.PER_CALL_MAX);
         CompletableFuture<Topic> known = context.state().settings(group).isQueue()
                 ? context.host().topic(topicName)
                 : context.upToDate(group, topicName);

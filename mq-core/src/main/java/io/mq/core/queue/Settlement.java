@@ -10,6 +10,7 @@ import io.mq.core.message.Due;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,6 +26,7 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
     private static final int REASON_CHARS_MAX = 1000;
 
     public Settlement {
+        Bounds.require("following_count", following, 0, PER_CALL_MAX - 1);
         if (following != 0 && action != Action.ACK) {
             throw Bounds.invalid("following_count", "applies only to an ack; omit it");
         }
@@ -32,6 +34,10 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
 
     public Settlement(String token, Action action, Optional<Duration> delay, String reason) {
         this(token, action, delay, reason, 0);
+    }
+
+    static int countMessages(List<Settlement> settlements) {
+        return settlements.stream().mapToInt(each -> 1 + each.following).sum();
     }
 
     public enum Action {

@@ -49,9 +49,7 @@ final class Settler {
 
     /** Returns one result for each message, so an ack of several messages has several results. */
     CompletableFuture<List<Result>> settle(Topic topic, String group, List<Settlement> settlements) {
-        int messages =
-                settlements.stream().mapToInt(each -> 1 + each.following()).sum();
-        Result[] results = new Result[messages];
+        Result[] results = new Result[Settlement.countMessages(settlements)];
         Map<PartitionId, Bundle> bundles = new HashMap<>();
         List<CompletableFuture<Void>> submitted = new ArrayList<>();
         int position = 0;

@@ -31,6 +31,18 @@ import org.junit.jupiter.api.Test;
 
 class QueuesTest extends QueueFixture {
     @Test
+    void ackRangesCountTowardsTheLimitOfACall() {
+        publish(record("m"));
+        List<LeasedMessage> leased = receive(1);
+        Settlement range = new Settlement(leased.get(0).token(), Action.ACK, Optional.empty(), "", 500);
+
+        assertThatThrownBy(() -> queues().settle(TOPIC, GROUP, List.of(range, range)))
+                .hasMessageContaining("found 1002");
+
+        assertThat(settle(leased, Action.ACK).get(0).state()).contains(DeliveryState.DONE);
+    }
+
+    @Test
     void leaseTokenSurvivesRestartAndStaleTokenIsRejected() throws IOException {
         publish(record("a"), record("b"));
         List<LeasedMessage> first = receive(2);
