@@ -366,10 +366,8 @@ final class Dispatcher {
         List<MemberCredit> chosen = proposal.chosen();
         List<LeaseDemand> demands = proposal.demands();
         for (MemberCredit credit : chosen) {
-            Member member = credit.member();
-            member.hasLeaseInFlight = true;
-            members.remove(member);
-            members.add(member);
+            credit.member().hasLeaseInFlight = true;
+            moveToBack(credit.member());
         }
         offer.source.isBusy = true;
         offer.source.noEligibleMemberSince = OptionalLong.empty();
@@ -407,13 +405,17 @@ final class Dispatcher {
                         serialExecutor);
     }
 
+    private void moveToBack(Member member) {
+        members.remove(member);
+        members.add(member);
+    }
+
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
             requireFirstReadyDownloaded(offer);
             int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
-            int wanted = context.memory().mayReadAhead()
-                    ? offer.unread
-                    : Math.min(offer.unread, Math.max(missing, StateMemory.OPEN_ASSURED));
+            int readAhead = context.memory().mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED;
+            int wanted = Math.min(offer.unread, Math.max(missing, readAhead));
             Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
                     topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
             boolean hasOtherWork = offer.backlogSummary.ready() > 0 || offer.backlogSummary.isDue();
@@ -460,8 +462,10 @@ final class Dispatcher {
             return;
         }
         try {
-            // The check before the lease covered neither later shares nor messages whose delay has just ended.
             if (!share.granted().isEmpty()) {
+                // A command can run out of messages. The members that got none go first next time.
+                moveToBack(member);
+                // The check before the lease covered neither later shares nor messages whose delay has just ended.
                 context.records().requireDownloaded(share.granted().get(0).content());
             }
             member.leased(topic, withoutDamaged(share));

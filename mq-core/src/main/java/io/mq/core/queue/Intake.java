@@ -40,6 +40,12 @@ final class Intake {
     /** The number of ready messages in a partition at which the queue stops looking for a match of a selector. */
     static final int UNWANTED_MAX = 100_000;
 
+    /**
+     * The maximum number of messages that one command adds to the backlog. A partition has only one lease command in
+     * flight, so that command must be able to fill the batches of several workers.
+     */
+    private static final int ARRIVALS_MAX = 4000;
+
     private static final int READ_BYTES_MAX = 1 << 20;
 
     private final StateView state;
@@ -61,14 +67,15 @@ final class Intake {
 
     /** Returns the number of messages that may be added to the backlog now. */
     int capacity(QueueId queue, BacklogSummary summary) {
-        long capacity = Math.min(unread(queue, summary.next()), QueueContext.MESSAGES_MAX);
+        long capacity = Math.min(unread(queue, summary.next()), ARRIVALS_MAX);
         return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
     }
 
     /** Like {@link #capacity}, for messages that possibly no consumer wants. They get only the memory for read-ahead. */
     int searchCapacity(QueueId queue, BacklogSummary summary) {
         int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
-        return Math.max(0, Math.min(capacity(queue, summary), readyMax - summary.ready()));
+        int capacity = Math.min(capacity(queue, summary), QueueContext.MESSAGES_MAX);
+        return Math.max(0, Math.min(capacity, readyMax - summary.ready()));
     }
 
     void setSearching(QueueId queue, boolean isSearching) {

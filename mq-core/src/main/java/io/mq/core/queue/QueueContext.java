@@ -43,7 +43,7 @@ record QueueContext(
         StateMemory memory,
         MemoryAccount background,
         RandomGenerator random) {
-    /** The maximum number of messages in one call or one command. */
+    /** The maximum number of messages in one call, one lease or one settle command. */
     static final int MESSAGES_MAX = 1000;
 
     /**

@@ -18,13 +18,15 @@ class SharingTest extends QueueFixture {
     private static final int WORKERS = 20;
     private static final int PREFETCH = 500;
 
+    private volatile int credit = PREFETCH;
+
     /** A worker that never settles its messages. */
-    private static final class Holder implements Worker {
+    private final class Holder implements Worker {
         final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
 
         @Override
         public int availableCredit() {
-            return PREFETCH;
+            return credit;
         }
 
         @Override
@@ -73,6 +75,22 @@ class SharingTest extends QueueFixture {
 
         awaitHeld(workers, WORKERS * 100);
         assertThat(workers).allSatisfy(worker -> assertThat(worker.held()).isBetween(25, 175));
+    }
+
+    @Test
+    void largeMessagesAreSpreadOverAllWorkers() {
+        credit = 0;
+        List<Holder> workers = join();
+        // One lease command reads only five messages of this size, so most of its workers get nothing.
+        for (int i = 0; i < 2 * WORKERS; i++) {
+            publish(record("m".repeat(250_000)));
+        }
+
+        credit = PREFETCH;
+        publish(record("wakes the dispatcher"));
+
+        awaitHeld(workers, 2 * WORKERS + 1);
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.held()).isBetween(1, 4));
     }
 
     @Test
