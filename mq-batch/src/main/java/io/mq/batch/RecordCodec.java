@@ -93,7 +93,7 @@ public final class RecordCodec {
      * @throws InvalidBatchException if the bytes are not a valid record
      */
     public static Record decode(ByteBuffer source) {
-        return decode(source, Integer.MAX_VALUE);
+        return read(source.slice(), Integer.MAX_VALUE);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class RecordCodec {
      * and are accessed through {@link EncodedHeaders}.
      */
     public static Record decodeCompactly(ByteBuffer source) {
-        return decode(source, EAGER_HEADERS_MAX);
+        return readCompactly(source.slice());
     }
 
     /**
@@ -116,8 +116,13 @@ public final class RecordCodec {
         }
     }
 
-    private static Record decode(ByteBuffer source, int eagerHeadersMax) {
-        ByteBuffer in = source.slice();
+    /** Like {@link #decodeCompactly}, but advances the position of {@code in}, which saves allocating a view. */
+    public static Record readCompactly(ByteBuffer in) {
+        return read(in, EAGER_HEADERS_MAX);
+    }
+
+    private static Record read(ByteBuffer in, int eagerHeadersMax) {
+        int start = in.position();
         Optional<ByteBuffer> key = Optional.empty();
         ByteBuffer payload = EMPTY;
         List<Header> headers = List.of();
@@ -128,7 +133,7 @@ public final class RecordCodec {
                 case KEY -> key = Optional.of(lengthDelimited(in));
                 case HEADER -> {
                     if (headers.size() == eagerHeadersMax) {
-                        return decodeWithEncodedHeaders(source.slice());
+                        return decodeWithEncodedHeaders(in.position(start).slice());
                     }
                     headers = headers.isEmpty() ? new ArrayList<>(4) : headers;
                     headers.add(decodeHeader(lengthDelimited(in)));

@@ -10,6 +10,7 @@ import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.RedriveCommand;
 import io.mq.core.command.SettleCommand;
+import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.TransactionParts.Ack;
 import io.mq.core.command.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
@@ -20,6 +21,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -149,9 +151,12 @@ public final class Backlog {
     }
 
     public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
-        return command.settlements().stream()
-                .map(settlement -> transitions.settle(settlement, command.now(), command.retries()))
-                .toList();
+        List<Optional<DeliveryState>> states =
+                new ArrayList<>(command.settlements().size());
+        for (MessageSettlement settlement : command.settlements()) {
+            states.add(transitions.settle(settlement, command.now(), command.retries()));
+        }
+        return states;
     }
 
     /**

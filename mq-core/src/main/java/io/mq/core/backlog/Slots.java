@@ -62,7 +62,7 @@ final class Slots {
     private long reasonChars;
 
     private static final class Page {
-        final ArrayList<Slot> slots = new ArrayList<>();
+        final SlotList slots = new SlotList();
         final int[] counts = new int[STATUSES];
         final long number;
         long nextDue = Expiry.NEVER;
@@ -71,28 +71,6 @@ final class Slots {
 
         Page(long number) {
             this.number = number;
-        }
-
-        /** Returns the index of the first slot at or after an offset. */
-        int indexOf(long offset) {
-            if (slots.isEmpty() || slots.get(slots.size() - 1).offset < offset) {
-                return slots.size();
-            }
-            // Fast path: if messages were settled in order, the page has no gaps and the index can be computed.
-            long guess = offset - slots.get(0).offset;
-            if (guess >= 0 && guess < slots.size() && slots.get((int) guess).offset == offset) {
-                return (int) guess;
-            }
-            int low = 0;
-            for (int high = slots.size(); low < high; ) {
-                int middle = (low + high) >>> 1;
-                if (slots.get(middle).offset < offset) {
-                    low = middle + 1;
-                } else {
-                    high = middle;
-                }
-            }
-            return low;
         }
 
         void pack(Packer out) {
@@ -113,13 +91,13 @@ final class Slots {
             page = new Page(slot.offset / PAGE_OFFSETS);
             pages.put(page.number, page);
         }
-        page.slots.add(page.indexOf(slot.offset), slot);
+        page.slots.insert(slot);
         enter(page, slot);
     }
 
     void remove(Slot slot) {
         Page page = pageOf(slot.offset);
-        page.slots.remove(page.indexOf(slot.offset));
+        page.slots.delete(slot);
         count(page, slot, -1);
         size--;
         replaceAttributes(slot, MessageAttributes.NONE);
@@ -209,7 +187,7 @@ final class Slots {
         if (page == null) {
             return null;
         }
-        int index = page.indexOf(offset);
+        int index = page.slots.ceilingIndex(offset);
         return index < page.slots.size() && page.slots.get(index).offset == offset ? page.slots.get(index) : null;
     }
 
@@ -231,7 +209,7 @@ final class Slots {
             if (page.counts[status.ordinal()] == 0) {
                 continue;
             }
-            for (int i = page.indexOf(from); i < page.slots.size(); i++) {
+            for (int i = page.slots.ceilingIndex(from); i < page.slots.size(); i++) {
                 if (page.slots.get(i).status == status) {
                     return page.slots.get(i);
                 }
@@ -246,7 +224,7 @@ final class Slots {
 
     Stream<Slot> from(long offset) {
         return pages.tailMap(offset / PAGE_OFFSETS).values().stream()
-                .flatMap(page -> page.slots.subList(page.indexOf(offset), page.slots.size()).stream());
+                .flatMap(page -> page.slots.subList(page.slots.ceilingIndex(offset), page.slots.size()).stream());
     }
 
     Stream<Slot> all() {

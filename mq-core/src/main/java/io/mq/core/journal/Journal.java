@@ -1,6 +1,7 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,6 +28,11 @@ import java.util.function.Function;
 public interface Journal extends Closeable {
 
     <R> CompletableFuture<R> submit(Command<R> command);
+
+    /** Like {@link #submit(Command)}, for a caller that has already computed {@link CommandCodec#sizeOf}. */
+    default <R> CompletableFuture<R> submit(Command<R> command, int size) {
+        return submit(command);
+    }
 
     /**
      * Runs a function that needs a consistent view of the state. The function runs after all previously submitted

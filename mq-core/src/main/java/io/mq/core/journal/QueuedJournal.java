@@ -1,6 +1,7 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.Deadlines;
@@ -80,9 +81,14 @@ public abstract class QueuedJournal implements Journal {
 
     @Override
     public final <R> CompletableFuture<R> submit(Command<R> command) {
+        return submit(command, CommandCodec.sizeOf(command));
+    }
+
+    @Override
+    public final <R> CompletableFuture<R> submit(Command<R> command, int size) {
         int level = levelOf(command);
         return level <= stateMachine.featureLevel()
-                ? queue.submit(command)
+                ? queue.submit(command, size)
                 : CompletableFuture.failedFuture(JournalErrors.tooNew(level));
     }
 

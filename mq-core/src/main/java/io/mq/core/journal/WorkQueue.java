@@ -1,7 +1,6 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import java.time.Duration;
@@ -50,8 +49,7 @@ final class WorkQueue {
 
     // Methods that any thread may call.
 
-    <R> CompletableFuture<R> submit(Command<R> command) {
-        int size = CommandCodec.sizeOf(command);
+    <R> CompletableFuture<R> submit(Command<R> command, int size) {
         if (size > commandBytesMax) {
             return CompletableFuture.failedFuture(JournalErrors.tooLarge(size, commandBytesMax));
         }

@@ -33,7 +33,11 @@ public final class LeasedBatch {
     /** The messages granted by one lease in one partition. */
     record Share(QueueId queue, long leaseId, List<Granted> granted) {
         int bytes() {
-            return granted.stream().mapToInt(Granted::bytes).sum();
+            int bytes = 0;
+            for (Granted each : granted) {
+                bytes += each.bytes();
+            }
+            return bytes;
         }
 
         List<MessageSettlement> released() {

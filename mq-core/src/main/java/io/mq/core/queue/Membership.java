@@ -3,6 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
+import io.mq.core.command.LeaseCommand.Granted;
 import io.mq.core.command.LeaseCommand.Lease;
 import io.mq.core.command.SettleCommand.MessageSettlement;
 import io.mq.core.command.SettleCommand.SettlementAction;
@@ -282,10 +283,11 @@ public final class Membership extends Member {
         }
         int partition = share.queue().partition().partition();
         partitions.add(partition);
-        share.granted().stream()
-                .filter(each -> each.heldMax() < Integer.MAX_VALUE)
-                .forEach(each -> suspects.add(
-                        new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone())));
+        for (Granted each : share.granted()) {
+            if (each.heldMax() < Integer.MAX_VALUE) {
+                suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone()));
+            }
+        }
         // A compact response relies on getting only one share, whose messages have the same partition and lease id.
         worker.take(leasedBatch(topic, List.of(share)));
     }

@@ -183,14 +183,16 @@ final class StoredRecords {
     }
 
     private Optional<Stored> decode(Batch batch, Place place, boolean isDetached) {
-        ByteBuffer bytes = batch.records.get((int) (place.offset() - batch.first.offset()));
+        ByteBuffer slice = batch.records.get((int) (place.offset() - batch.first.offset()));
+        int size = slice.remaining();
+        ByteBuffer bytes = isDetached ? Slices.detach(slice, size) : slice;
         try {
-            Record record = RecordCodec.decodeCompactly(isDetached ? Slices.detach(bytes, bytes.remaining()) : bytes);
+            Record record = RecordCodec.readCompactly(bytes);
             if (!record.headers().isEmpty()) {
                 // Decoding has checked everything except that the headers are valid UTF-8.
-                RecordCodec.requireReadable(bytes.duplicate());
+                RecordCodec.requireReadable(bytes.rewind());
             }
-            return Optional.of(new Stored(record, bytes.remaining() + record.headerOverheadBytes(), batch.appendedAt));
+            return Optional.of(new Stored(record, size + record.headerOverheadBytes(), batch.appendedAt));
         } catch (InvalidBatchException e) {
             state.topic(place.log().topicId())
                     .ifPresent(topic ->

@@ -92,7 +92,9 @@ public final class AppliedChecksum implements StatePart {
         } else if (result instanceof List<?> list) {
             // Tested late, because a failed test for an interface is slow.
             resultsHash = mix(resultsHash, list.size());
-            list.forEach(this::addResult);
+            for (Object element : list) {
+                addResult(element);
+            }
         } else {
             resultsHash = mix(resultsHash, numberOf(result));
         }

@@ -21,6 +21,7 @@ import io.mq.proto.SharedFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Encodes the {@link ConsumeResponse}s that have an entry for each queue message. Apart from the compact form and
@@ -149,7 +150,7 @@ public final class WorkerResponses {
     }
 
     private static void writeFollowing(Result first, List<Result> following, ProtoOutput out) {
-        if (following.stream().allMatch(first::equals)) {
+        if (allEqual(following, first)) {
             return;
         }
         for (Result result : following) {
@@ -157,6 +158,16 @@ public final class WorkerResponses {
             writeResult(result, out);
             out.end(start);
         }
+    }
+
+    private static boolean allEqual(List<Result> results, Result expected) {
+        for (Result result : results) {
+            // Equal results are usually the same object, which Objects.equals tests first.
+            if (!Objects.equals(result, expected)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void writeResult(Result result, ProtoOutput out) {

@@ -129,10 +129,10 @@ final class Settler {
     void add(Lease lease) {
         PendingSettlements queue =
                 queuesByPartition.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
-        queue.add(lease);
-        if (!queue.busy) {
+        if (!queue.busy && queue.waiting.isEmpty()) {
             due.add(queue);
         }
+        queue.add(lease);
     }
 
     /**

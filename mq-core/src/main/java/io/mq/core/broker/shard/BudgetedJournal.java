@@ -50,7 +50,8 @@ public record BudgetedJournal(
     }
 
     private <R> CompletableFuture<R> submitWithinBudget(Command<R> command) {
-        long bytes = (long) CommandCodec.sizeOf(command) + OVERHEAD_BYTES;
+        int size = CommandCodec.sizeOf(command);
+        long bytes = (long) size + OVERHEAD_BYTES;
         if (!memory.tryAcquire(bytes, bytes > SMALL_BYTES ? memory.limit() / 16 * 15 : memory.limit())) {
             return CompletableFuture.failedFuture(memory.refusal());
         }
@@ -64,7 +65,7 @@ public record BudgetedJournal(
         // Return a new future instead of the result of whenComplete(). That result would wrap a failure in a
         // CompletionException, but the journal's callers expect the original exception.
         CompletableFuture<R> answer = new CompletableFuture<>();
-        var unused = journal.submit(command).whenComplete((result, failure) -> {
+        var unused = journal.submit(command, size).whenComplete((result, failure) -> {
             memory.release(bytes);
             if (metadataBytes > 0) {
                 metadata.commandCompleted(metadataBytes, failure == null);
