@@ -116,7 +116,7 @@ public final class RecordCodec {
         }
     }
 
-    /** Like {@link #decodeCompactly}, but advances the position of {@code in}, which saves allocating a view. */
+    /** Like {@link #decodeCompactly}, but allocates less and leaves {@code in} at an unspecified position. */
     public static Record readCompactly(ByteBuffer in) {
         return read(in, EAGER_HEADERS_MAX);
     }

@@ -78,17 +78,17 @@ final class SlotList extends AbstractList<Slot> implements RandomAccess {
         gapLength = newGapLength;
     }
 
+    /** Clears the vacated cells, whose stale references would keep deleted slots in memory. */
     private void moveGap(int index) {
-        if (index == gapStart) {
-            return;
-        }
+        int gapEnd = gapStart + gapLength;
+        int newGapEnd = index + gapLength;
         if (index < gapStart) {
-            System.arraycopy(array, index, array, index + gapLength, gapStart - index);
-        } else {
-            System.arraycopy(array, gapStart + gapLength, array, gapStart, index - gapStart);
+            System.arraycopy(array, index, array, newGapEnd, gapStart - index);
+            Arrays.fill(array, index, Math.min(gapStart, newGapEnd), null);
+        } else if (index > gapStart) {
+            System.arraycopy(array, gapEnd, array, gapStart, index - gapStart);
+            Arrays.fill(array, Math.max(gapEnd, index), newGapEnd, null);
         }
         gapStart = index;
-        // Stale references would keep removed slots in memory.
-        Arrays.fill(array, gapStart, gapStart + gapLength, null);
     }
 }

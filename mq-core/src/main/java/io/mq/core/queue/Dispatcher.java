@@ -463,7 +463,7 @@ final class Dispatcher {
         }
         try {
             if (!share.granted().isEmpty()) {
-                // A command can run out of messages. The members that got none go first next time.
+                // A command can run out of messages. Put this member behind those that got none.
                 moveToBack(member);
                 // The check before the lease covered neither later shares nor messages whose delay has just ended.
                 context.records().requireDownloaded(share.granted().get(0).content());

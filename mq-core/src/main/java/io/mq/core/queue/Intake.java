@@ -67,7 +67,9 @@ final class Intake {
 
     /** Returns the number of messages that may be added to the backlog now. */
     int capacity(QueueId queue, BacklogSummary summary) {
-        long capacity = Math.min(unread(queue, summary.next()), ARRIVALS_MAX);
+        // All new messages may turn out to be blocked, so read fewer when close to that limit.
+        int countMax = summary.blocked() + ARRIVALS_MAX > BLOCKED_MAX ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
+        long capacity = Math.min(unread(queue, summary.next()), countMax);
         return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
     }
 

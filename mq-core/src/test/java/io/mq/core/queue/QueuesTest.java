@@ -10,6 +10,8 @@ import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
@@ -30,6 +32,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QueuesTest extends QueueFixture {
+    @Test
+    void workersProgressWhilePublishesFillTheJournalsMemory() {
+        publish(1000, i -> record("key" + i, "m"));
+        MemoryAccount journal = fixture.broker().memory().account(Share.JOURNAL);
+        long publishBytes = journal.limit() / 16 * 15;
+        journal.charge(publishBytes);
+
+        List<Settlement> nacks = receive(1000).stream()
+                .map(leased -> new Settlement(leased.token(), Action.NACK, Optional.empty(), "a reason makes it large"))
+                .toList();
+
+        assertThat(queues().settle(TOPIC, GROUP, nacks).join())
+                .hasSize(1000)
+                .allMatch(result -> result.failure().isEmpty());
+        journal.release(publishBytes);
+    }
+
     @Test
     void ackRangesCountTowardsTheLimitOfACall() {
         publish(record("m"));

@@ -129,6 +129,7 @@ final class Settler {
     void add(Lease lease) {
         PendingSettlements queue =
                 queuesByPartition.computeIfAbsent(lease.message.partition(), partition -> new PendingSettlements());
+        // A queue that is neither busy nor empty is already due.
         if (!queue.busy && queue.waiting.isEmpty()) {
             due.add(queue);
         }

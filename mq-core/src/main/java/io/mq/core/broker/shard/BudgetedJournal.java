@@ -2,8 +2,10 @@ package io.mq.core.broker.shard;
 
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandCodec;
+import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.PrepareCommand;
+import io.mq.core.command.SettleCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.journal.Journal;
 import io.mq.core.memory.MemoryAccount;
@@ -30,7 +32,7 @@ public record BudgetedJournal(
 
     /**
      * The maximum size of a "small" command. One sixteenth of the journal's memory budget is reserved for small
-     * commands, so that offset commits and acks still succeed during a flood of large publishes.
+     * commands, leases and settlements, so that consumers make progress during a flood of large publishes.
      */
     private static final int SMALL_BYTES = 16 << 10;
 
@@ -52,7 +54,9 @@ public record BudgetedJournal(
     private <R> CompletableFuture<R> submitWithinBudget(Command<R> command) {
         int size = CommandCodec.sizeOf(command);
         long bytes = (long) size + OVERHEAD_BYTES;
-        if (!memory.tryAcquire(bytes, bytes > SMALL_BYTES ? memory.limit() / 16 * 15 : memory.limit())) {
+        boolean mayUseReserve =
+                bytes <= SMALL_BYTES || command instanceof LeaseCommand || command instanceof SettleCommand;
+        if (!memory.tryAcquire(bytes, mayUseReserve ? memory.limit() : memory.limit() / 16 * 15)) {
             return CompletableFuture.failedFuture(memory.refusal());
         }
         long metadataBytes;

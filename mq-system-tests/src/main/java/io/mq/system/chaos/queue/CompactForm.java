@@ -1,5 +1,6 @@
 package io.mq.system.chaos.queue;
 
+import io.grpc.Status;
 import io.mq.proto.Message;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.SettleResult;
@@ -55,12 +56,15 @@ final class CompactForm {
     }
 
     static List<SettleResult> resultOfEachMessage(List<Settlement> ranges, List<SettleResult> results) {
+        require(results.size() == ranges.size(), ranges, results);
         List<SettleResult> expanded = new ArrayList<>();
         for (int i = 0; i < ranges.size(); i++) {
             SettleResult first = results.get(i);
+            require(first.getToken().equals(ranges.get(i).getToken()), ranges, results);
             if (first.getFollowingResultsCount() == 0) {
                 expanded.addAll(Collections.nCopies(1 + ranges.get(i).getFollowingCount(), first));
             } else {
+                require(first.getFollowingResultsCount() == ranges.get(i).getFollowingCount(), ranges, results);
                 expanded.add(first);
                 first.getFollowingResultsList()
                         .forEach(result -> expanded.add(
@@ -68,5 +72,13 @@ final class CompactForm {
             }
         }
         return expanded;
+    }
+
+    private static void require(boolean isMatch, List<Settlement> ranges, List<SettleResult> results) {
+        if (!isMatch) {
+            throw Status.INTERNAL
+                    .withDescription("the results %s do not match the settlements %s".formatted(results, ranges))
+                    .asRuntimeException();
+        }
     }
 }
