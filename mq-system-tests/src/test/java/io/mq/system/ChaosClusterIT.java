@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills, pauses and disconnects nodes of a cluster under load, and checks that no data is lost.
  * {@code ./mq chaos --nodes 3} runs more rounds and faults.
  */
+@Tag("campaign")
 class ChaosClusterIT {
 
     private static final int NODES = 3;

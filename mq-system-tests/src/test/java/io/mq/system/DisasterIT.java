@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.system.chaos.ChaosCommand;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs one round of {@code ./mq chaos --disaster} on one node, with a real S3 server. */
+@Tag("campaign")
 class DisasterIT {
 
     @Test

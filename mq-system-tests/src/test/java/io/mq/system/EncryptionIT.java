@@ -33,6 +33,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -221,6 +222,7 @@ class EncryptionIT {
      * other nodes have it too.
      */
     @Test
+    @Tag("campaign")
     void enablingEncryptionByRollingRestartLeavesNoPlaintext() throws Exception {
         try (ClusterServers servers = new ClusterServers(directory, "--cluster-shards", "2")) {
             List<ServerProcess> running = new ArrayList<>();
