@@ -327,6 +327,8 @@ final class BrokerAssembly {
             GroupStarter starter,
             ConsumerAdmission admission)
             throws IOException {
+        DiskSpace.checkMinimum(config.freeBytesMin(), config.data().journal().fileBytes())
+                .ifPresent(warning -> LOG.log(Level.WARNING, warning));
         DiskSpace diskSpace = new DiskSpace(directory, config.freeBytesMin(), shards::isAnyStalled);
         diskSpace.refresh();
         TopicPropagator propagator = new TopicPropagator(shards);

@@ -8,6 +8,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -50,6 +51,17 @@ public final class DiskSpace {
         this.directory = directory;
         this.freeBytesMin = freeBytesMin;
         this.isStorageStalled = isStorageStalled;
+    }
+
+    /** Returns a warning if publishers may use up the space that a restart needs, unless the minimum is turned off. */
+    public static Optional<String> checkMinimum(long freeBytesMin, int journalFileBytes) {
+        long restartBytes = journalFileBytes + CHECKPOINT_BYTES;
+        if (freeBytesMin == 0 || freeBytesMin >= restartBytes) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "mq.storage.free-bytes-min leaves no space for a new journal file and a checkpoint, so the node may not restart on a full disk; raise it to at least %d"
+                        .formatted(restartBytes));
     }
 
     /** Measures the free disk space. Must be called several times per second. */
