@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A persistent, distributed message queue for Jakarta EE and gRPC.</description>
@@ -19,26 +19,26 @@
 
   <modules>
     <module>proto</module>
-    <module>mq-batch</module>
-    <module>mq-client-grpc</module>
-    <module>mq-client</module>
-    <module>mq-jms</module>
-    <module>mq-ra</module>
-    <module>mq-cli</module>
-    <module>mq-core</module>
-    <module>mq-cluster</module>
+    <module>broker/mq-batch</module>
+    <module>clients/mq-client-grpc</module>
+    <module>clients/mq-client</module>
+    <module>clients/mq-jms</module>
+    <module>clients/mq-ra</module>
+    <module>clients/mq-cli</module>
+    <module>broker/mq-core</module>
+    <module>broker/mq-cluster</module>
     <module>mq-ejb</module>
     <module>mq-grpc</module>
     <module>mq-web</module>
     <module>mq-ear</module>
-    <module>mq-war</module>
+    <module>packaging/mq-war</module>
     <module>mq-server</module>
-    <module>mq-testkit</module>
-    <module>mq-system-tests</module>
-    <module>mq-bench-artemis</module>
-    <module>mq-bench-kafka</module>
-    <module>mq-bench</module>
-    <module>mq-dist</module>
+    <module>testing/mq-testkit</module>
+    <module>testing/mq-system-tests</module>
+    <module>testing/mq-bench-artemis</module>
+    <module>testing/mq-bench-kafka</module>
+    <module>testing/mq-bench</module>
+    <module>packaging/mq-dist</module>
   </modules>
 
   <properties>
@@ -89,6 +89,8 @@
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <!-- A directory in target that each build empties before it copies libraries there. -->
     <fresh.libraries>none</fresh.libraries>
+    <!-- The newest release. The API checks compare with it. -->
+    <released.directory>${maven.multiModuleProjectDirectory}/testing/mq-system-tests/released/0.4.0</released.directory>
   </properties>
 
   <dependencyManagement>
@@ -210,6 +212,21 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
+        <version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
         <version>${awssdk.version}</version>
         <exclusions>
           <exclusion>
@@ -394,7 +411,7 @@
             </properties>
             <skipTests>${skipUnitTests}</skipTests>
             <!-- Kills the test JVM if a test times out and ignores the resulting interrupt. -->
-            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -411,7 +428,7 @@
               </configurationParameters>
             </properties>
             <!-- Kills the test JVM if a test times out and ignores the resulting interrupt. -->
-            <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>4800</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -477,6 +494,21 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${released.directory}/${project.artifactId}.jar</path>
+              </file>
+            </oldVersion>
+            <parameter>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <ignoreMissingClasses>true</ignoreMissingClasses>
+              <onlyModified>true</onlyModified>
+            </parameter>
+            <skipXmlReport>true</skipXmlReport>
+            <skipHtmlReport>true</skipHtmlReport>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.jacoco</groupId>

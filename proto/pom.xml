@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>mq-proto</artifactId>
   <name>mq-proto</name>
@@ -132,7 +132,7 @@
                   <arg value="--config"/>
                   <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
                   <arg value="--against"/>
-                  <arg value="../mq-system-tests/released/0.3.0/proto.binpb"/>
+                  <arg value="${released.directory}/proto.binpb"/>
                 </exec>
               </target>
             </configuration>

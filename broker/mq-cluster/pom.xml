@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-cluster</artifactId>
   <name>mq-cluster</name>
@@ -82,7 +83,7 @@
       <!-- Packages the example JGroups configurations, so that the built-in stacks are the files that users can
            copy. -->
       <resource>
-        <directory>${project.basedir}/../server-config/jgroups</directory>
+        <directory>${project.basedir}/../../server-config/jgroups</directory>
         <targetPath>io/mq/cluster/jgroups</targetPath>
         <includes>
           <include>*.xml</include>

@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-core</artifactId>
   <name>mq-core</name>
@@ -49,6 +50,13 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The simulator rewrites the broker's classes as it loads them. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-commons</artifactId>
+      <version>9.8</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -83,4 +91,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The simulations run long enough for the optimizing compiler, with the server's limits on inlining. Exceptions
+         keep their messages in optimized code, so that a seed replays exactly. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <argLine>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:-OmitStackTraceInFastThrow -XX:+UseSerialGC -Xms256m</argLine>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-cli</artifactId>
   <name>mq-cli</name>
@@ -66,6 +67,24 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only for the list of API operations. -->
+      <groupId>io.mq</groupId>
+      <artifactId>mq-core</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -76,7 +95,7 @@
       </resource>
       <resource>
         <!-- The help output takes its examples from docs/reference/cli.md. -->
-        <directory>../docs/reference</directory>
+        <directory>../../docs/reference</directory>
         <includes>
           <include>cli.md</include>
         </includes>

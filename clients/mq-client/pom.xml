@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-client</artifactId>
   <name>mq-client</name>
@@ -206,21 +207,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <oldVersion>
-            <file>
-              <path>${project.basedir}/../mq-system-tests/released/0.3.0/mq-client.jar</path>
-            </file>
-          </oldVersion>
-          <parameter>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <ignoreMissingClasses>true</ignoreMissingClasses>
-            <onlyModified>true</onlyModified>
-          </parameter>
-          <skipXmlReport>true</skipXmlReport>
-          <skipHtmlReport>true</skipHtmlReport>
-        </configuration>
         <executions>
           <execution>
             <id>released-client</id>

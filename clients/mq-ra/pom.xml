@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-ra</artifactId>
   <name>mq-ra</name>
@@ -113,9 +114,30 @@
               <target>
                 <jar destfile="${project.build.directory}/mq-ra.rar" basedir="src/main/rar" compress="false">
                   <fileset file="${project.build.directory}/${project.build.finalName}.jar"/>
-                  <fileset file="../mq-jms/target/mq-jms-all.jar"/>
+                  <fileset file="../../clients/mq-jms/target/mq-jms-all.jar"/>
                 </jar>
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Checks the classes and properties that deployments of the released adapter configure. -->
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>released-api</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <newVersion>
+                <file>
+                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                </file>
+              </newVersion>
             </configuration>
           </execution>
         </executions>

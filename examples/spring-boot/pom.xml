@@ -12,7 +12,7 @@
   <version>1.0</version>
 
   <properties>
-    <mq.version>0.4.0-SNAPSHOT</mq.version>
+    <mq.version>0.5.0-SNAPSHOT</mq.version>
   </properties>
 
   <repositories>

@@ -6,7 +6,8 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-dist</artifactId>
   <name>mq-dist</name>
@@ -63,6 +64,20 @@
       <artifactId>snakeyaml</artifactId>
       <version>2.5</version>
       <scope>test</scope>
+    </dependency>
+    <!-- Records the cost of each test class. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-batch</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -129,11 +144,11 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../examples/java/src/main/java</root>
-                <root>${project.basedir}/../examples/spring-boot/src/main/java</root>
-                <root>${project.basedir}/../examples/jakarta-ee/src/main/java</root>
-                <root>${project.basedir}/../examples/spring-jms/src/main/java</root>
-                <root>${project.basedir}/../examples/message-driven-bean/src/main/java</root>
+                <root>${project.basedir}/../../examples/java/src/main/java</root>
+                <root>${project.basedir}/../../examples/spring-boot/src/main/java</root>
+                <root>${project.basedir}/../../examples/jakarta-ee/src/main/java</root>
+                <root>${project.basedir}/../../examples/spring-jms/src/main/java</root>
+                <root>${project.basedir}/../../examples/message-driven-bean/src/main/java</root>
               </compileSourceRoots>
             </configuration>
           </execution>

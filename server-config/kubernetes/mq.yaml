@@ -89,7 +89,7 @@ spec:
                     app.kubernetes.io/name: mq
       containers:
         - name: mq
-          image: registry.example/mq:0.4.0
+          image: registry.example/mq:0.5.0
           workingDir: /tmp
           env:
             - name: POD_NAME

@@ -6,15 +6,16 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mq-system-tests</artifactId>
   <name>mq-system-tests</name>
   <description>System tests, chaos runs and release compatibility checks against real server processes.</description>
 
   <properties>
-    <mq.server.jar>${project.basedir}/../mq-server/target/mq-server.jar</mq.server.jar>
-    <mq.ear>${project.basedir}/../mq-ear/target/mq.ear</mq.ear>
+    <mq.server.jar>${project.basedir}/../../mq-server/target/mq-server.jar</mq.server.jar>
+    <mq.ear>${project.basedir}/../../mq-ear/target/mq.ear</mq.ear>
     <stock.directory>${project.build.directory}/stock-servers</stock.directory>
     <stock.skip>false</stock.skip>
     <class-archive.directory/>
@@ -204,6 +205,20 @@
       <artifactId>arquillian-testenricher-ejb-jakarta</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Records the cost of each test class. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-batch</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -262,7 +277,7 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <inputSpec>${project.basedir}/../mq-web/target/classes/io/mq/web/openapi.yaml</inputSpec>
+              <inputSpec>${project.basedir}/../../mq-web/target/classes/io/mq/web/openapi.yaml</inputSpec>
               <output>${project.build.directory}/generated-test-sources/openapi</output>
               <addCompileSourceRoot>false</addCompileSourceRoot>
               <addTestCompileSourceRoot>true</addTestCompileSourceRoot>
@@ -381,7 +396,7 @@
             </goals>
             <configuration>
               <target>
-                <copy todir="${project.build.directory}/ledger" file="../mq-ra/target/mq-ra.rar"/>
+                <copy todir="${project.build.directory}/ledger" file="../../clients/mq-ra/target/mq-ra.rar"/>
               </target>
             </configuration>
           </execution>
@@ -409,11 +424,11 @@
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <mq.system.server-jar>${mq.server.jar}</mq.system.server-jar>
-            <mq.system.server-jvm>@${project.basedir}/../server-config/jvm.options</mq.system.server-jvm>
+            <mq.system.server-jvm>@${project.basedir}/../../server-config/jvm.options</mq.system.server-jvm>
             <mq.system.class-archive>${class-archive.directory}</mq.system.class-archive>
             <mq.system.ear>${mq.ear}</mq.system.ear>
-            <mq.system.rar>${project.basedir}/../mq-ra/target/mq-ra.rar</mq.system.rar>
-            <mq.system.war>${project.basedir}/../mq-war/target/mq.war</mq.system.war>
+            <mq.system.rar>${project.basedir}/../../clients/mq-ra/target/mq-ra.rar</mq.system.rar>
+            <mq.system.war>${project.basedir}/../../packaging/mq-war/target/mq.war</mq.system.war>
             <mq.system.stock-servers>${stock.directory}</mq.system.stock-servers>
           </systemPropertyVariables>
         </configuration>

@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- An Ant script that packages the other modules' output into target/dist. Maven runs it in mq-dist. -->
 <project default="all" xmlns:if="ant:if">
-  <property name="dist" location="../target/dist"/>
+  <property name="dist" location="../../target/dist"/>
   <property name="stage" location="target/stage"/>
   <property name="programs" location="${stage}/programs"/>
   <property name="manual" location="${stage}/manual"/>
-  <property name="completion" location="../mq-cli/src/main/resources/io/mq/cli/completion"/>
+  <property name="completion" location="../../clients/mq-cli/src/main/resources/io/mq/cli/completion"/>
   <property environment="env"/>
   <available property="has.dpkg" file="dpkg-deb" filepath="${env.PATH}"/>
 
@@ -27,10 +27,10 @@
 
   <!-- The jars share the libraries in lib/, which their manifests refer to. -->
   <target name="programs" depends="empty">
-    <copy todir="${programs}" file="../mq-server/target/mq-server.jar"/>
-    <copy todir="${programs}" file="../mq-cli/target/mq-cli.jar"/>
-    <copy todir="${programs}" file="../mq-bench/target/mq-bench.jar"/>
-    <copy tofile="${programs}/mq-chaos.jar" file="../mq-system-tests/target/mq-system-tests.jar"/>
+    <copy todir="${programs}" file="../../mq-server/target/mq-server.jar"/>
+    <copy todir="${programs}" file="../../clients/mq-cli/target/mq-cli.jar"/>
+    <copy todir="${programs}" file="../../testing/mq-bench/target/mq-bench.jar"/>
+    <copy tofile="${programs}/mq-chaos.jar" file="../../testing/mq-system-tests/target/mq-system-tests.jar"/>
     <copy todir="${programs}/lib" flatten="true">
       <file file="src/launcher.sh"/>
       <restrict>
@@ -39,12 +39,12 @@
       </restrict>
     </copy>
     <copy todir="${programs}">
-      <fileset dir=".." includes="proto/*.proto server-config/jgroups/ server-config/monitoring/"/>
+      <fileset dir="../.." includes="proto/*.proto server-config/jgroups/ server-config/kubernetes/ server-config/monitoring/"/>
     </copy>
     <copy todir="${programs}/licenses">
       <fileset dir="src/licenses"/>
     </copy>
-    <copy tofile="${programs}/licenses/Apache-2.0.txt" file="../LICENSE"/>
+    <copy tofile="${programs}/licenses/Apache-2.0.txt" file="../../LICENSE"/>
     <unzip dest="${programs}/licenses">
       <fileset dir="${programs}/lib" includes="jakarta.jms-api-*.jar"/>
       <patternset includes="META-INF/LICENSE.md"/>
@@ -57,8 +57,8 @@
 
   <target name="manual" depends="empty">
     <copy todir="${manual}">
-      <fileset dir=".." includes="LICENSE README.md CHANGELOG.md SECURITY.md docs/"/>
-      <fileset dir=".." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/shop.* examples/*/package*.json"
+      <fileset dir="../.." includes="LICENSE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs/"/>
+      <fileset dir="../.." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/shop.* examples/*/package*.json"
                excludes="**/node_modules/"/>
     </copy>
   </target>
@@ -69,15 +69,15 @@
       <tarfileset prefix="${top}/bin" file="src/archive/mq" filemode="755"/>
       <tarfileset prefix="${top}" dir="${programs}"/>
       <tarfileset prefix="${top}" dir="${manual}"/>
-      <tarfileset prefix="${top}/server-config" dir="../server-config" includes="jvm.options mq.properties mq.service"/>
+      <tarfileset prefix="${top}/server-config" dir="../../server-config" includes="jvm.options mq.properties mq.service"/>
     </tar>
   </target>
 
   <target name="deployables" depends="empty">
-    <copy tofile="${dist}/mq-${project.version}.ear" file="../mq-ear/target/mq.ear"/>
-    <copy tofile="${dist}/mq-${project.version}.war" file="../mq-war/target/mq.war"/>
-    <copy tofile="${dist}/mq-ra-${project.version}.rar" file="../mq-ra/target/mq-ra.rar"/>
-    <copy tofile="${dist}/mq-jms-${project.version}-all.jar" file="../mq-jms/target/mq-jms-all.jar"/>
+    <copy tofile="${dist}/mq-${project.version}.ear" file="../../mq-ear/target/mq.ear"/>
+    <copy tofile="${dist}/mq-${project.version}.war" file="../../packaging/mq-war/target/mq.war"/>
+    <copy tofile="${dist}/mq-ra-${project.version}.rar" file="../../clients/mq-ra/target/mq-ra.rar"/>
+    <copy tofile="${dist}/mq-jms-${project.version}-all.jar" file="../../clients/mq-jms/target/mq-jms-all.jar"/>
   </target>
 
   <target name="debian-files" depends="programs, manual" if="has.dpkg">
@@ -91,10 +91,13 @@
       <fileset dir="${manual}"/>
       <file file="src/debian/copyright"/>
     </copy>
+    <!-- The manual links to these directories, which are beside it only in the archive. -->
+    <symlink link="${share}/doc/mq/proto" resource="../../mq/proto"/>
+    <symlink link="${share}/doc/mq/server-config" resource="../../mq/server-config"/>
     <copy todir="${root}/etc/mq">
-      <fileset dir="../server-config" includes="jvm.options mq.properties"/>
+      <fileset dir="../../server-config" includes="jvm.options mq.properties"/>
     </copy>
-    <copy todir="${root}/lib/systemd/system" file="../server-config/mq.service">
+    <copy todir="${root}/lib/systemd/system" file="../../server-config/mq.service">
       <filterchain>
         <replaceregex pattern="^ExecStart=.*" replace="ExecStart=/usr/bin/mq server"/>
       </filterchain>
@@ -120,17 +123,17 @@
   <!-- Copies a module and its sources into the Maven repository layout. Generated code gets no Javadoc. -->
   <macrodef name="artifact">
     <attribute name="id"/>
-    <attribute name="module" default="@{id}"/>
+    <attribute name="module" default="clients/@{id}"/>
     <attribute name="sources" default="src/main/java"/>
     <attribute name="javadoc" default="true"/>
     <sequential>
       <local name="base"/>
       <property name="base" location="${repository}/io/mq/@{id}/${project.version}/@{id}-${project.version}"/>
-      <copy tofile="${base}.pom" file="../@{module}/pom.xml"/>
-      <copy tofile="${base}.jar" file="../@{module}/target/@{id}-${project.version}.jar"/>
-      <jar destfile="${base}-sources.jar" basedir="../@{module}/@{sources}"/>
+      <copy tofile="${base}.pom" file="../../@{module}/pom.xml"/>
+      <copy tofile="${base}.jar" file="../../@{module}/target/@{id}-${project.version}.jar"/>
+      <jar destfile="${base}-sources.jar" basedir="../../@{module}/@{sources}"/>
       <sequential if:true="@{javadoc}">
-        <javadoc sourcepath="../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.runtime.classpath"
+        <javadoc sourcepath="../../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.runtime.classpath"
                  windowtitle="@{id} ${project.version}" encoding="UTF-8" locale="en" failonerror="true">
           <arg line="-quiet -notimestamp -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
         </javadoc>
@@ -140,16 +143,16 @@
   </macrodef>
 
   <target name="client" depends="empty">
-    <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../pom.xml"/>
+    <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../../pom.xml"/>
     <artifact id="mq-client"/>
     <artifact id="mq-client-grpc" sources="src/main/resources" javadoc="false"/>
     <artifact id="mq-jms"/>
-    <artifact id="mq-batch"/>
+    <artifact id="mq-batch" module="broker/mq-batch"/>
     <artifact id="mq-proto" module="proto" sources="target/generated-sources/protobuf" javadoc="false"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
       <fileset dir="${repository}"/>
     </checksum>
-    <copy todir="${repository}" file="../LICENSE"/>
+    <copy todir="${repository}" file="../../LICENSE"/>
     <zip destfile="${dist}/mq-client-${project.version}-repository.zip" basedir="${stage}/client"/>
   </target>
 </project>

@@ -65,11 +65,11 @@
     </fileSet>
     <fileSet>
       <!-- The core classes for the preflight checks, which run in a separate class loader before Payara boots. -->
-      <directory>${project.basedir}/../mq-core/target/classes</directory>
+      <directory>${project.basedir}/../broker/mq-core/target/classes</directory>
       <outputDirectory>mq/core</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../mq-batch/target/classes</directory>
+      <directory>${project.basedir}/../broker/mq-batch/target/classes</directory>
       <outputDirectory>mq/core</outputDirectory>
     </fileSet>
     <fileSet>

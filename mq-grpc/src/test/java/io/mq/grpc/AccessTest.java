@@ -29,7 +29,7 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ConnectionLoginThrottle;

@@ -1,6 +1,7 @@
 package io.mq.server;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.logging.Filter;
@@ -92,6 +93,7 @@ public final class ConsoleFilter implements Filter {
             cause = cause.getCause();
         }
         return cause instanceof IOException
+                && !(cause instanceof BindException)
                 && Arrays.stream(cause.getStackTrace())
                         .anyMatch(frame -> HTTP_SOCKETS.stream().anyMatch(frame.getClassName()::startsWith));
     }

@@ -1,24 +1,13 @@
 package io.mq.server;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-
 /** The HTTP listen address. {@code host} is a name or an IP address without brackets, or empty for all interfaces. */
 record HttpAddress(String host, int port) {
 
-    /** Parses an address that the preflight checks have already validated. Port 0 is replaced with a free port. */
-    static HttpAddress parse(String text) throws IOException {
+    /** Parses an address that the preflight checks have already validated. */
+    static HttpAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replace("[", "").replace("]", "");
-        int port = Integer.parseInt(text.substring(colon + 1));
-        return new HttpAddress(host, port == 0 ? freePort(host) : port);
-    }
-
-    private static int freePort(String host) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, host.isEmpty() ? null : InetAddress.getByName(host))) {
-            return socket.getLocalPort();
-        }
+        return new HttpAddress(host, Integer.parseInt(text.substring(colon + 1)));
     }
 
     /** Returns the host in the form that Payara expects. Payara uses {@code 0.0.0.0} to mean all interfaces. */

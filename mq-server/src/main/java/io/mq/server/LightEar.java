@@ -33,7 +33,7 @@ final class LightEar {
 
     /** The AWS SDK and its dependencies. Every jar on the class path costs memory and slows down class loading. */
     private static final Pattern S3_LIBRARY =
-            Pattern.compile("lib/(s3|apache5-client|arns|auth|aws-core|aws-\\w+-protocol"
+            Pattern.compile("lib/(s3|sts|apache5-client|arns|auth|aws-core|aws-\\w+-protocol"
                     + "|checksums|crt-core|endpoints-spi|eventstream|http-auth(-aws.*)?|http-client-spi|identity-spi|json-utils|metrics-spi"
                     + "|profiles|protocol-core|regions|retries|sdk-core|third-party-jackson-core|utils(-lite)?"
                     + "|httpclient5|httpcore5(-h2)?|reactive-streams)(-spi)?\\.jar");

@@ -35,19 +35,17 @@ final class Node {
     void run() throws IOException, StartupFailedException, InterruptedException, BootstrapException {
         long start = System.nanoTime();
         StopSignal signal = StopSignal.install();
-        HttpAddress http = HttpAddress.parse(settings.get("mq.http-addr"));
-        try (RuntimeDirectory directory = RuntimeDirectory.open(Path.of(settings.get("mq.data-dir")))) {
+        try (RuntimeDirectory directory = RuntimeDirectory.open(Path.of(settings.get("mq.data-dir")));
+                PortReservation port = new PortReservation(HttpAddress.parse(settings.get("mq.http-addr")))) {
+            HttpAddress http = port.address();
             out.printf("mq %s is starting…%n", ServerCommand.Version.mq());
-            BootCompilation.limit(directory);
+            settings.get("warning").lines().forEach(warning -> System.err.println("Warning: " + warning));
             Path domain = directory.domain();
-            // Unpack the application in parallel, because the boot uses only one core and does not need the application
-            // yet.
-            FutureTask<Path> application = new FutureTask<>(() -> application(domain));
-            new Thread(application, "mq-unpack").start();
-            ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives);
-            server.deployMq(await(application));
+            ApplicationServer server = boot(directory, domain, http);
             signal.started();
             deployApplications(server, domain, signal);
+            // The running node needs most of the free space for its checkpoints.
+            directory.reserveForNextStart(directory.usableBytes() / 4);
             if (!signal.isReceived()) {
                 // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
                 System.gc();
@@ -56,8 +54,26 @@ final class Node {
             }
             out.println("mq is stopping…");
             server.stop();
+            directory.reserveForNextStart(directory.usableBytes());
         }
         out.println("mq has stopped");
+    }
+
+    private ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
+            throws IOException, StartupFailedException, InterruptedException {
+        try {
+            BootCompilation.limit(directory);
+            // Unpack the application in parallel, because the boot uses only one core and does not need the application
+            // yet.
+            FutureTask<Path> application = new FutureTask<>(() -> application(domain));
+            new Thread(application, "mq-unpack").start();
+            ApplicationServer server = ApplicationServer.boot(directory, domain, http, archives);
+            server.deployMq(await(application));
+            return server;
+        } catch (IOException | StartupFailedException | RuntimeException e) {
+            directory.throwIfDiskFull(e);
+            throw e;
+        }
     }
 
     /** Stops the server if a deployment fails, because the broker is already serving clients. */

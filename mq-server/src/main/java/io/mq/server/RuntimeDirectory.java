@@ -4,6 +4,7 @@ import io.mq.cli.shell.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * The {@code runtime/} subdirectory of the data directory, into which the application server is unpacked. It holds no
@@ -21,10 +23,14 @@ import java.util.Optional;
 final class RuntimeDirectory implements Closeable {
 
     private static final String NAME = "runtime";
+    private static final String RESERVE = "reserve";
     private static final String UNPACKED = "unpacked";
 
     /** The disk space needed to unpack the application server and the application. */
     private static final long BYTES = 256L << 20;
+
+    /** Enough for the deployed application, which Payara deletes when it stops, and for opening Derby and Ratis. */
+    private static final int RESERVE_BYTES = 16 << 20;
 
     private final Path root;
 
@@ -108,9 +114,45 @@ final class RuntimeDirectory implements Closeable {
     Path domain() throws IOException {
         // Version 0.2.0 leaves a copy of the EAR here. Delete it to free space for the domain.
         Files.deleteIfExists(root.resolve("mq.ear"));
+        Files.deleteIfExists(root.resolve(RESERVE));
         Path domain = root.resolve("domain");
         PrivateFiles.deleteTree(domain);
         return Files.createDirectories(domain);
+    }
+
+    long usableBytes() {
+        return root.toFile().getUsableSpace();
+    }
+
+    /**
+     * Adds up to {@code bytesMax} to a file that the next start deletes. A cluster node with a low
+     * {@code mq.storage.free-bytes-min} has nothing else to give up on a full disk.
+     */
+    void reserveForNextStart(long bytesMax) {
+        Path file = root.resolve(RESERVE);
+        // Zeros would take no space on a file system that compresses.
+        SplittableRandom random = new SplittableRandom();
+        byte[] noise = new byte[64 << 10];
+        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            for (long n = Math.min(bytesMax, RESERVE_BYTES - Files.size(file)) / noise.length; n > 0; n--) {
+                random.nextBytes(noise);
+                out.write(noise);
+            }
+        } catch (IOException e) {
+            System.err.printf("Warning: cannot reserve space for the next start in %s: %s%n", file, e.getMessage());
+        }
+    }
+
+    /** Names the full disk as the cause of an unexplained failure, because Payara reports only its consequences. */
+    void throwIfDiskFull(Exception failure) throws StartupFailedException {
+        boolean isExplained = failure instanceof StartupFailedException known
+                && known.exitStatus() != StartupFailedException.INTERNAL;
+        if (!isExplained && usableBytes() < RESERVE_BYTES) {
+            throw new StartupFailedException(
+                    StartupFailedException.DISK_FULL,
+                    "the disk of %s is too full to unpack the server (%s); free some space and start again"
+                            .formatted(root, failure.getMessage()));
+        }
     }
 
     /** Copies a resource of the launcher's jar to a file in this directory. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.BindException;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,16 @@ class ConsoleFilterTest {
                 .isTrue();
         assertThat(isShown("fish.payara", Level.INFO, null)).isFalse();
         assertThat(isShown(null, Level.INFO, null)).isFalse();
+    }
+
+    @Test
+    void showsWhyTheListenerCannotBind() {
+        BindException taken = new BindException("Address already in use");
+        taken.setStackTrace(thrownBy("org.glassfish.grizzly.nio.transport.TCPNIOBindingHandler")
+                .getCause()
+                .getStackTrace());
+
+        assertThat(isShown("javax.enterprise.system.core", Level.SEVERE, taken)).isTrue();
     }
 
     @Test

@@ -32,4 +32,18 @@ class RuntimeDirectoryTest {
     void closeKeepsDataWhenPathIsNotAscii() throws Exception {
         openAndClose(Files.createDirectory(directory.resolve("größe")));
     }
+
+    @Test
+    void reservedSpaceIsBoundedAndReleasedByTheNextStart() throws Exception {
+        Path reserve = directory.resolve("runtime/reserve");
+        try (RuntimeDirectory runtime = RuntimeDirectory.open(directory)) {
+            runtime.reserveForNextStart(1 << 20);
+            assertThat(reserve).hasSize(1 << 20);
+            runtime.reserveForNextStart(Long.MAX_VALUE);
+            assertThat(reserve).hasSize(16 << 20);
+
+            assertThat(runtime.domain()).isEmptyDirectory();
+            assertThat(reserve).doesNotExist();
+        }
+    }
 }

@@ -9,6 +9,10 @@ import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.DispatchFilter;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.LeaderWait;
+import io.mq.web.forward.RestOperations;
+import io.mq.web.grizzly.GrizzlyChannel;
+import io.mq.web.grizzly.ListenerHooks;
+import io.mq.web.transport.ClientChannel;
 import io.mq.web.transport.ServletTransport;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.event.Event;
@@ -47,6 +51,7 @@ public class HttpServerListener implements ServletContextListener {
 
     @Override
     public void contextInitialized(ServletContextEvent event) {
+        RestOperations.requireAll(new ApiApplication().getClasses());
         LeaderWait leaderWait = new LeaderWait(broker, Router.LEADER_WAIT);
         if (StartupReport.hasLauncher()) {
             ListenerHooks hooks = new ListenerHooks(
@@ -60,7 +65,9 @@ public class HttpServerListener implements ServletContextListener {
             disconnect = hooks::remove;
             return;
         }
-        ServletTransport transport = new ServletTransport(broker.memory(), configuration);
+        // A method reference would load GrizzlyChannel here, which fails on a server without Grizzly.
+        ClientChannel.Finder channels = request -> GrizzlyChannel.behind(request);
+        ServletTransport transport = new ServletTransport(broker.memory(), configuration, channels);
         disconnect = transport::close;
         FilterRegistration.Dynamic filter = event.getServletContext()
                 .addFilter("dispatch", new DispatchFilter(transport, authenticator, leaderWait, requestScopes));

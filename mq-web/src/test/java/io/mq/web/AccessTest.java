@@ -8,7 +8,7 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.cluster.Leadership;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.io.InputStream;

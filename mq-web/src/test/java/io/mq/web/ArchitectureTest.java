@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -21,6 +22,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.mq.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule onlyOnePackageUsesGrizzly = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.mq.web.grizzly")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.glassfish.grizzly..");
 
     /** The packages {@code request} and {@code transport} are below all these layers, so any layer may use them. */
     @ArchTest
@@ -47,19 +56,19 @@ class ArchitectureTest {
             .whereLayer("root")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("filter")
-            .mayOnlyBeAccessedByLayers("root")
+            .mayOnlyBeAccessedByLayers("root", "grizzly")
             .whereLayer("forward")
-            .mayOnlyBeAccessedByLayers("root", "filter")
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter")
             .whereLayer("resource")
-            .mayOnlyBeAccessedByLayers("root", "filter", "forward")
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter", "forward")
             .whereLayer("representation")
-            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource")
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter", "forward", "resource")
             .whereLayer("grizzly")
-            .mayOnlyBeAccessedByLayers("root", "filter")
+            .mayOnlyBeAccessedByLayers("root")
             .whereLayer("console")
-            .mayOnlyBeAccessedByLayers("root", "filter")
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter")
             .whereLayer("response")
-            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource", "representation")
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter", "forward", "resource", "representation")
             .whereLayer("problem")
-            .mayOnlyBeAccessedByLayers("root", "filter", "forward", "resource", "representation", "grizzly");
+            .mayOnlyBeAccessedByLayers("root", "grizzly", "filter", "forward", "resource", "representation");
 }

@@ -20,16 +20,16 @@ import io.mq.core.session.Sessions;
 import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
-import io.mq.web.filter.PublishShortcut;
 import io.mq.web.forward.HttpForwarderBean;
 import io.mq.web.forward.LeaderWait;
+import io.mq.web.grizzly.ExchangeFilter;
 import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
+import io.mq.web.grizzly.PublishShortcut;
 import io.mq.web.grizzly.SendBufferProbe;
 import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.resource.ReadBarrier;
 import io.mq.web.resource.Responder;
-import io.mq.web.transport.ExchangeFilter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -182,8 +182,8 @@ public final class WebFixture implements AutoCloseable {
                 broker.memory(),
                 configuration,
                 tls,
-                authenticator::authenticateEarly,
-                leaderWait::await,
+                authenticator,
+                leaderWait,
                 new PublishShortcut(broker.router(), authenticator));
     }
 

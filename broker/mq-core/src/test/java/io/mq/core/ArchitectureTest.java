@@ -14,6 +14,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.config.ConfigFile;
+import io.mq.core.state.part.StateMachineOnly;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -32,6 +33,12 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule filePackageIsSelfContained = mayDependOn("file");
+
+    @ArchTest
+    static final ArchRule taskUsesOnlyAllowedPackages = mayDependOn("task", "error");
+
+    @ArchTest
+    static final ArchRule deletionUsesOnlyAllowedPackages = mayDependOn("deletion", "task", "message");
 
     @ArchTest
     static final ArchRule messageUsesOnlyAllowedPackages = mayDependOn("message", "error");
@@ -61,23 +68,42 @@ class ArchitectureTest {
     static final ArchRule journalUsesOnlyAllowedPackages = mayDependOn("journal", "command", "file", "error");
 
     @ArchTest
-    static final ArchRule storageUsesOnlyAllowedPackages = mayDependOn("storage", "message", "file", "error");
+    static final ArchRule storageUsesOnlyAllowedPackages = mayDependOn("storage", "task", "message", "file", "error");
 
     @ArchTest
     static final ArchRule stateUsesOnlyAllowedPackages =
             mayDependOn("state", "backlog", "filter", "storage", "command", "message", "access", "file", "error");
 
     @ArchTest
+    static final ArchRule stateChangesOnlyThroughCommands = noClasses()
+            .that()
+            .resideOutsideOfPackage(pattern("state"))
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "the target is for the state machine only",
+                    access -> access.getTarget().isAnnotatedWith(StateMachineOnly.class)));
+
+    @ArchTest
     static final ArchRule checkpointUsesOnlyAllowedPackages =
-            mayDependOn("checkpoint", "state", "storage", "journal", "command", "message", "file");
+            mayDependOn("checkpoint", "task", "state", "storage", "journal", "command", "message", "file");
+
+    @ArchTest
+    static final ArchRule readUsesOnlyAllowedPackages =
+            mayDependOn("read", "state", "storage", "message", "file", "error");
+
+    @ArchTest
+    static final ArchRule recordsAreReadThroughLogReader = ReadRules.RECORDS_ARE_READ_THROUGH_LOG_READER;
+
+    @ArchTest
+    static final ArchRule failedReadsAreResults = ReadRules.FAILED_READS_ARE_RESULTS;
 
     @ArchTest
     static final ArchRule deliveryUsesOnlyAllowedPackages =
-            mayDependOn("delivery", "state", "filter", "storage", "encryption", "message", "file", "error");
+            mayDependOn("delivery", "read", "state", "filter", "storage", "encryption", "message", "file", "error");
 
     @ArchTest
-    static final ArchRule backupUsesOnlyAllowedPackages =
-            mayDependOn("backup", "objectstore", "checkpoint", "storage", "file", "error");
+    static final ArchRule backupUsesOnlyAllowedPackages = mayDependOn(
+            "backup", "message", "deletion", "task", "objectstore", "checkpoint", "storage", "file", "error");
 
     @ArchTest
     static final ArchRule filterUsesOnlyAllowedPackages = mayDependOn("filter", "error");
@@ -86,12 +112,23 @@ class ArchitectureTest {
     static final ArchRule backlogUsesOnlyAllowedPackages = mayDependOn("backlog", "command", "message");
 
     @ArchTest
-    static final ArchRule queueUsesOnlyAllowedPackages =
-            mayDependOn("queue", "delivery", "state", "backlog", "filter", "storage", "command", "message", "error");
+    static final ArchRule queueUsesOnlyAllowedPackages = mayDependOn(
+            "queue",
+            "deletion",
+            "task",
+            "delivery",
+            "read",
+            "state",
+            "backlog",
+            "filter",
+            "storage",
+            "command",
+            "message",
+            "error");
 
     @ArchTest
     static final ArchRule searchUsesOnlyAllowedPackages =
-            mayDependOn("search", "delivery", "state", "filter", "storage", "message", "error");
+            mayDependOn("search", "delivery", "read", "state", "filter", "storage", "message", "file", "error");
 
     @ArchTest
     static final ArchRule overviewUsesOnlyAllowedPackages =
@@ -109,9 +146,9 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage("io.mq.core.tls..", "io.mq.core.config..", "io.mq.core.error.."))));
 
     @ArchTest
-    static final ArchRule onlySessionsDependOnTheBroker = noClasses()
+    static final ArchRule onlySessionsAndOfflineToolsDependOnTheBroker = noClasses()
             .that()
-            .resideOutsideOfPackages("io.mq.core.broker..", "io.mq.core.session..")
+            .resideOutsideOfPackages(pattern("broker"), pattern("session"), pattern("offline"), pattern("recover"))
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.mq.core.broker..");
@@ -180,6 +217,12 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
+
+    @ArchTest
+    static final ArchRule deletionsNeedAReason = DeletionRule.RULE;
+
+    @ArchTest
+    static final ArchRule storedEnumsArePinned = StoredEnumRule.RULE;
 
     @ArchTest
     static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class HelpPageTest {
 
-    private static Stream<CommandSpec> commands() {
+    static Stream<CommandSpec> commands() {
         Shell shell = Shell.ofProcess();
         return withAllBelow(
                 CommandTree.of(new CliInvocation(shell), shell, List.of()).getCommandSpec());

@@ -70,6 +70,7 @@ class UsageErrorsTest extends WithRecordingNode {
             publish t ? --encoding base64    | not base64
             topic alter t                    | specify what to change
             topic alter t --retention-bytes x | not a valid size, such as
+            topic alter t --retention-bytes unlimited --partitions x | is not a non-negative integer
             dead-letters discard g t         | select messages with exactly one of
             """)
     void usageErrorPrintsOneLineAndSendsNoRequest(String line, String advice) {

@@ -2,6 +2,7 @@ package io.mq.client;
 
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
+import io.mq.client.internal.support.Times;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.AlterTopicResponse;
@@ -17,9 +18,13 @@ import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.PurgeConsumerGroupRequest;
+import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -107,6 +112,47 @@ public final class Admin {
                 DeleteTopicRequest.newBuilder().setName(name).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteTopicMethod(), request)
                 .thenApply(response -> null);
+    }
+
+    /**
+     * Deletes a topic's messages for all groups. Scheduled messages are kept, and offsets are not reused. A call that
+     * fails may have purged some of the partitions.
+     *
+     * @param partition the partition to purge, or empty for all partitions
+     */
+    public CompletableFuture<Purged> purgeTopic(String topic, OptionalInt partition, PurgeOptions options) {
+        return purge(purgeRequest(topic, partition, options));
+    }
+
+    /**
+     * Like {@link #purgeTopic}, but deletes only the messages before an offset.
+     *
+     * @param partition may be empty only if the topic has one partition
+     * @param beforeOffset the first offset to keep, at most the partition's end offset
+     */
+    public CompletableFuture<Purged> trimTopic(
+            String topic, OptionalInt partition, long beforeOffset, PurgeOptions options) {
+        return purge(purgeRequest(topic, partition, options).setBeforeOffset(beforeOffset));
+    }
+
+    /** Like {@link #purgeTopic}, but keeps the messages that the broker accepted at or after {@code beforeTime}. */
+    public CompletableFuture<Purged> trimTopic(
+            String topic, OptionalInt partition, Instant beforeTime, PurgeOptions options) {
+        return purge(purgeRequest(topic, partition, options).setBeforeTime(Times.toProto(beforeTime)));
+    }
+
+    private static PurgeTopicRequest.Builder purgeRequest(String topic, OptionalInt partition, PurgeOptions options) {
+        PurgeTopicRequest.Builder request = PurgeTopicRequest.newBuilder()
+                .setTopic(topic)
+                .setDryRun(options.isDryRun())
+                .setPlan(options.plan());
+        partition.ifPresent(request::setPartition);
+        return request;
+    }
+
+    private CompletableFuture<Purged> purge(PurgeTopicRequest.Builder request) {
+        return Unary.call(connection, MessageQueueServiceGrpc.getPurgeTopicMethod(), request.build())
+                .thenApply(Purged::of);
     }
 
     /**
@@ -228,6 +274,23 @@ public final class Admin {
         return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request.build())
                 .thenApply(response ->
                         response.getPartitionsList().stream().map(Sought::of).toList());
+    }
+
+    /**
+     * Drops the unsettled messages of a queue group. They stay in their topics for other groups. Fails with
+     * {@code WRONG_ACK_MODE} for a log group; use {@link #seek} instead.
+     *
+     * @param topic the topic to purge, or empty for all of the group's topics that the caller may see
+     */
+    public CompletableFuture<Purged> purgeGroup(String group, Optional<String> topic, PurgeOptions options) {
+        PurgeConsumerGroupRequest request = PurgeConsumerGroupRequest.newBuilder()
+                .setConsumerGroup(group)
+                .setTopic(topic.orElse(""))
+                .setDryRun(options.isDryRun())
+                .setPlan(options.plan())
+                .build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getPurgeConsumerGroupMethod(), request)
+                .thenApply(Purged::of);
     }
 
     /** Deletes a group and its committed offsets. Fails with {@code GROUP_HAS_MEMBERS} if the group has members. */

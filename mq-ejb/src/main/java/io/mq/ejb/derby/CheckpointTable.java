@@ -1,9 +1,12 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
-import io.mq.core.state.TableDelta;
+import io.mq.core.state.table.Column;
+import io.mq.core.state.table.ColumnType;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.TableDelta;
+import java.io.ByteArrayInputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -18,125 +21,131 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A Derby table that stores one {@link StateTable}. Subclasses map keys and values to columns. */
-abstract class CheckpointTable<K, V> {
+/** A Derby table that stores one {@link StateTable}. Its statements follow from that table's columns. */
+final class CheckpointTable<K, V> {
 
     /** The number of rows per JDBC batch. Larger batches use more memory and are no faster. */
     private static final int BATCH_ROWS = 1000;
 
     private final StateTable<K, V> table;
-    private final int since;
+    /** Whether rows must be written one at a time, because Derby turns the streams of a batch into arrays. */
+    private final boolean hasStreams;
+
     private final String select;
     private final String update;
     private final String insert;
     private final String delete;
     private final String clear;
 
-    /** Creates a table that exists in every schema version. */
-    CheckpointTable(StateTable<K, V> table, String name, List<String> values, List<String> keys) {
-        this(table, Schema.OLDEST, name, values, keys);
-    }
-
-    /**
-     * @param since the first schema version that has the table
-     * @param name the SQL table name
-     * @param values the names of the value columns
-     * @param keys the names of the key columns
-     */
-    CheckpointTable(StateTable<K, V> table, int since, String name, List<String> values, List<String> keys) {
+    CheckpointTable(StateTable<K, V> table) {
         this.table = table;
-        this.since = since;
+        hasStreams = table.valueColumns().stream().anyMatch(CheckpointTable::isStreamed);
+        String name = table.name();
+        List<String> values = namesOf(table.valueColumns());
+        List<String> keys = namesOf(table.keyColumns());
         List<String> all = Stream.concat(values.stream(), keys.stream()).toList();
         String columns = String.join(", ", all);
         String isRow = keys.stream().map(key -> key + " = ?").collect(Collectors.joining(" AND "));
         String newValues = values.stream().map(value -> value + " = ?").collect(Collectors.joining(", "));
         String places = all.stream().map(column -> "?").collect(Collectors.joining(", "));
-        select = "SELECT %s FROM %s".formatted(columns, name);
+        select = "SELECT %s FROM %s".formatted(String.join(", ", namesOf(table.columnsToRead())), name);
         update = "UPDATE %s SET %s WHERE %s".formatted(name, newValues, isRow);
         insert = "INSERT INTO %s (%s) VALUES (%s)".formatted(name, columns, places);
         delete = "DELETE FROM %s WHERE %s".formatted(name, isRow);
         clear = "DELETE FROM " + name;
     }
 
-    /** Binds the value columns, in their declared order. */
-    abstract void putValue(Parameters parameters, V value) throws SQLException;
-
-    /** Binds the key columns, in their declared order. */
-    abstract void putKey(Parameters parameters, K key) throws SQLException;
-
-    /** Reads a row. The value columns come before the key columns. */
-    abstract Map.Entry<K, V> read(Columns columns) throws SQLException;
-
-    /** Returns whether rows must be written one at a time, because Derby turns the streams of a batch into arrays. */
-    boolean hasStreams() {
-        return false;
+    private static List<String> namesOf(List<? extends Column<?>> columns) {
+        return columns.stream().map(Column::name).toList();
     }
 
-    /** Returns the lowest schema version that can store the row. */
-    int schemaFor(K key, V value) {
-        return since;
+    /** Derby writes a stream page by page. Of a byte array, it would hold three more copies on the heap. */
+    private static boolean isStreamed(Column<?> column) {
+        return column.type().equals(ColumnType.LARGE_BYTES);
     }
 
     /**
      * Returns the lowest schema version that can store the rows that the delta writes to this table, or 0 if there are
      * none.
      */
-    final int schemaForRows(StateDelta delta) {
+    int schemaForRows(StateDelta delta) {
         return schemaForAll(delta.of(table).put());
     }
 
-    final int schemaForRows(StateImage image) {
+    int schemaForRows(StateImage image) {
         return schemaForAll(image.rows(table));
     }
 
     private int schemaForAll(Map<K, V> rows) {
         return rows.entrySet().stream()
-                .mapToInt(row -> schemaFor(row.getKey(), row.getValue()))
+                .mapToInt(row -> Schema.versionFor(table, row.getKey(), row.getValue()))
                 .max()
                 .orElse(0);
     }
 
-    final StateTable<K, V> table() {
+    StateTable<K, V> table() {
         return table;
     }
 
-    final int since() {
-        return since;
+    int since() {
+        return table.schemaSince();
     }
 
     /** Reads all rows of this table and returns the image with those rows added. */
-    final StateImage load(Connection connection, StateImage image) throws SQLException {
+    StateImage load(Connection connection, StateImage image) throws SQLException {
         Map<K, V> rows = new HashMap<>();
         scan(connection, rows::put);
         return image.with(table, rows);
     }
 
-    final void scan(Connection connection, BiConsumer<K, V> visitor) throws SQLException {
+    void scan(Connection connection, BiConsumer<K, V> visitor) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(select)) {
+            List<Column<?>> columns = table.columnsToRead();
             while (row.next()) {
-                Map.Entry<K, V> entry = read(new Columns(row));
+                Object[] values = new Object[columns.size()];
+                for (int i = 0; i < values.length; i++) {
+                    values[i] = row.getObject(i + 1, columns.get(i).type().javaClass());
+                }
+                Map.Entry<K, V> entry = table.rowOf(values);
                 visitor.accept(entry.getKey(), entry.getValue());
             }
         }
     }
 
-    final void save(Connection connection, StateDelta delta) throws SQLException {
+    void save(Connection connection, StateDelta delta) throws SQLException {
         TableDelta<K, V> changes = delta.of(table);
-        run(connection, delete, changes.removed(), this::putKey);
+        run(
+                connection,
+                delete,
+                changes.removed(),
+                (statement, key) -> bindColumns(statement, 1, table.keyColumns(), key));
         put(connection, changes.put().entrySet());
     }
 
-    final void replace(Connection connection, StateImage image) throws SQLException {
+    void replace(Connection connection, StateImage image) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate(clear);
         }
-        run(connection, insert, image.rows(table).entrySet(), this::putRow);
+        run(connection, insert, image.rows(table).entrySet(), this::bindRow);
     }
 
-    private void putRow(Parameters parameters, Map.Entry<K, V> row) throws SQLException {
-        putValue(parameters, row.getValue());
-        putKey(parameters, row.getKey());
+    /** Binds the values before the key, which is the order of the parameters in an update. */
+    private void bindRow(PreparedStatement statement, Map.Entry<K, V> row) throws SQLException {
+        bindColumns(statement, 1, table.valueColumns(), row.getValue());
+        bindColumns(statement, 1 + table.valueColumns().size(), table.keyColumns(), row.getKey());
+    }
+
+    private static <S> void bindColumns(PreparedStatement statement, int first, List<Column<S>> columns, S source)
+            throws SQLException {
+        for (int i = 0; i < columns.size(); i++) {
+            Object value = columns.get(i).valueIn(source);
+            if (isStreamed(columns.get(i)) && value instanceof byte[] bytes) {
+                statement.setBinaryStream(first + i, new ByteArrayInputStream(bytes), bytes.length);
+            } else {
+                statement.setObject(first + i, value);
+            }
+        }
     }
 
     /** Updates existing rows and inserts the rest. */
@@ -147,7 +156,7 @@ abstract class CheckpointTable<K, V> {
         }
         try (PreparedStatement statement = connection.prepareStatement(update)) {
             for (List<Map.Entry<K, V>> batch : batches(rows)) {
-                int[] counts = execute(statement, batch, this::putRow);
+                int[] counts = execute(statement, batch, this::bindRow);
                 for (int i = 0; i < counts.length; i++) {
                     if (counts[i] == 0) {
                         missing.add(batch.get(i));
@@ -155,12 +164,12 @@ abstract class CheckpointTable<K, V> {
                 }
             }
         }
-        run(connection, insert, missing, this::putRow);
+        run(connection, insert, missing, this::bindRow);
     }
 
     @FunctionalInterface
     private interface Binder<T> {
-        void bind(Parameters parameters, T row) throws SQLException;
+        void bind(PreparedStatement statement, T row) throws SQLException;
     }
 
     /** Executes a statement once per row, in batches. */
@@ -180,16 +189,16 @@ abstract class CheckpointTable<K, V> {
     }
 
     private <T> int[] execute(PreparedStatement statement, List<T> batch, Binder<T> binder) throws SQLException {
-        if (hasStreams()) {
+        if (hasStreams) {
             int[] counts = new int[batch.size()];
             for (int i = 0; i < counts.length; i++) {
-                binder.bind(new Parameters(statement), batch.get(i));
+                binder.bind(statement, batch.get(i));
                 counts[i] = statement.executeUpdate();
             }
             return counts;
         }
         for (T row : batch) {
-            binder.bind(new Parameters(statement), row);
+            binder.bind(statement, row);
             statement.addBatch();
         }
         return statement.executeBatch();

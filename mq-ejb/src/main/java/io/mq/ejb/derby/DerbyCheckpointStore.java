@@ -1,20 +1,14 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.broker.Inspection;
-import io.mq.core.broker.recover.Readers;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
-import io.mq.core.message.Lifetime;
-import io.mq.core.message.Placement;
-import io.mq.core.state.Backlogs;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.DelayIndexes;
-import io.mq.core.state.Placements;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
+import io.mq.core.recover.Readers;
 import io.mq.core.state.StateTables;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -24,7 +18,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -36,26 +29,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     static final String DATABASE = "derby";
 
     /** The Derby table for each {@link StateTable}. */
-    static final List<CheckpointTable<?, ?>> TABLES = List.of(
-            new TopicTable(),
-            new PartitionLogTable(),
-            new ProducerTable(),
-            new ProducerSequenceTable(),
-            new GroupOffsetTable(),
-            new NumberTable(),
-            new AccessTable(),
-            new TopicKeyTable(),
-            new GroupGenerationTable(),
-            new TopicBytesTable<>(Placements.BY_TOPIC, 10, "parts", Placement::toBytes, Placement::fromBytes),
-            new GroupRecordTable(),
-            new GroupSettingsTable(),
-            new TopicBytesTable<>(Catalog.LIFETIMES, 11, "lifetime", Lifetime::toBytes, Lifetime::fromBytes),
-            new PageTable(Backlogs.PAGES),
-            new PageTable(DelayIndexes.PAGES),
-            new TieredSegmentTable(),
-            new TransactionTable(),
-            new TransactorTable(),
-            new ClaimTable());
+    static final List<CheckpointTable<?, ?>> TABLES = StateTables.ALL.stream()
+            .<CheckpointTable<?, ?>>map(CheckpointTable::new)
+            .toList();
 
     private final Path directory;
 
@@ -70,7 +46,6 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     /** Opens the store in a dedicated directory. The first save creates the database. */
     public static DerbyCheckpointStore open(Path directory) {
-        requireComplete();
         return new DerbyCheckpointStore(directory);
     }
 
@@ -114,14 +89,6 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public boolean exists() {
         return database != null || !Files.notExists(directory.resolve(DATABASE));
-    }
-
-    private static void requireComplete() {
-        List<StateTable<?, ?>> missing = new ArrayList<>(StateTables.ALL);
-        TABLES.forEach(table -> missing.remove(table.table()));
-        if (!missing.isEmpty()) {
-            throw new IllegalStateException("the database has no table for " + missing);
-        }
     }
 
     @Override
@@ -215,7 +182,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     private static void savePosition(Connection connection, LogPosition applied, int nextTopicId) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
                 "UPDATE checkpoint SET applied_term = ?, applied_index = ?, next_topic_id = ?")) {
-            new Parameters(update).add(applied.term()).add(applied.index()).add(nextTopicId);
+            update.setLong(1, applied.term());
+            update.setLong(2, applied.index());
+            update.setInt(3, nextTopicId);
             update.executeUpdate();
         }
     }

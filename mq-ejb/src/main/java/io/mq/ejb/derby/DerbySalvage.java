@@ -1,10 +1,10 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.broker.recover.Readers;
 import io.mq.core.error.StartupException;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
+import io.mq.core.recover.Readers;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

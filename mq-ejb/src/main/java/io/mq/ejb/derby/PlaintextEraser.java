@@ -1,7 +1,8 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.state.StateImage;
-import io.mq.core.state.TopicKeys;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -35,7 +36,8 @@ final class PlaintextEraser {
         boolean hasResidue = hasRow(connection, "plaintext_residue");
         if (!hasRow(connection, "transaction_row WHERE plain_bytes > 0")) {
             return hasResidue
-                    && TopicKeys.masterKeyId(new NumberTable().load(connection, StateImage.EMPTY))
+                    && TopicKeys.masterKeyId(
+                                    new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY))
                             .isPresent();
         }
         if (!hasResidue) {

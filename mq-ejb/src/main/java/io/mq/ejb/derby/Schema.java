@@ -1,7 +1,13 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.access.AccessEntry;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.message.Names;
+import io.mq.core.message.Topic;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +36,29 @@ final class Schema {
 
     private static final String TABLE_MISSING = "42X05";
 
+    /** The capacity of an access entry's {@code fields} column in schemas older than {@link #WIDE_COLUMNS}. */
+    private static final int NARROW_BYTES_MAX = 32_000;
+
     private Schema() {}
+
+    /** Returns the lowest schema version that can store a row. */
+    static <K, V> int versionFor(StateTable<K, V> table, K key, V value) {
+        return Math.max(table.schemaSince(), needsWideColumns(table, key, value) ? WIDE_COLUMNS : OLDEST);
+    }
+
+    private static boolean needsWideColumns(StateTable<?, ?> table, Object key, Object value) {
+        if (value instanceof Topic topic) {
+            return topic.name().length() > Names.CHARS_MAX;
+        }
+        if (value instanceof AccessEntry entry) {
+            return entry.fieldBytes().length > NARROW_BYTES_MAX;
+        }
+        // Keeps version 0.3.0 from opening a checkpoint that is too new for it: 0.3.0 rejects an unknown schema, but
+        // does not check the feature level.
+        return table.equals(FeatureLevel.NUMBERS)
+                && key.equals(FeatureLevel.LEVEL)
+                && (Long) value >= FeatureLevels.RELEASE_0_4;
+    }
 
     /**
      * Runs the missing migrations up to version {@code newest}, and returns the resulting schema version.

@@ -10,6 +10,7 @@ import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.transaction.TransactionMonitor;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Claim;
@@ -87,7 +88,8 @@ final class StatusCollector implements MultiCollector {
                 status.checkpointAge().toMillis() / 1000.0));
         all.add(gauge("mq_journal_replayable_bytes", "Journal bytes that a restart would have to replay now.", (double)
                 status.replayableJournalBytes()));
-        all.add(gauge("mq_damages", "Locations where stored data was found to be corrupt.", status.corruptionCount()));
+        all.add(gauge("mq_damages", "Segments with damage that is not repaired yet.", status.corruptionCount()));
+        all.add(counter("mq_repaired_segments", "Damaged segments repaired from a copy.", status.repairedSegments()));
         EncryptionStatus encryption = status.encryption();
         all.add(gauge(
                 "mq_encryption_active",
@@ -101,9 +103,23 @@ final class StatusCollector implements MultiCollector {
         all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
                 encryption.formerKeys()));
         all.add(counter("mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
+        all.add(gauge("mq_tasks_failing", "Background tasks that keep failing or hang.", status.failingTasks()));
+        all.add(deletions(status));
         ForwardingCounters forwarded = status.counters().forwarded();
         all.add(counter("mq_forwarded_calls", "Calls and requests forwarded to a leader.", forwarded.calls()));
         all.add(counter("mq_forwarded_bytes", "Bytes of forwarded messages, in both directions.", forwarded.bytes()));
+    }
+
+    private static CounterSnapshot deletions(BrokerStatus status) {
+        CounterSnapshot.Builder deletions =
+                CounterSnapshot.builder().name("mq_deletions").help("Deletions that this node has decided, by reason.");
+        for (DeletionReason reason : DeletionReason.values()) {
+            deletions.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                    .labels(Labels.of("reason", reason.label()))
+                    .value((double) status.deletions(reason))
+                    .build());
+        }
+        return deletions.build();
     }
 
     private void addConnections(List<MetricSnapshot> all) {
@@ -136,7 +152,7 @@ final class StatusCollector implements MultiCollector {
                 "mq_tier_waiting_downloads", "Segments whose download has not started.", tier.waitingDownloads()));
         all.add(gauge(
                 "mq_tier_missing_objects",
-                "Tiered segments that the store's last listing lacked.",
+                "Tiered segments that are missing or damaged in the store.",
                 tier.missingObjects()));
         all.add(gauge("mq_tier_failing", "1 while tiered storage has a health problem.", tier.isFailing() ? 1 : 0));
         all.add(counter(

@@ -1,9 +1,9 @@
 package io.mq.ejb.offline;
 
-import io.mq.core.broker.offline.OfflineContext;
-import io.mq.core.broker.offline.SnapshotRestore;
-import io.mq.core.broker.offline.StoredSnapshots;
 import io.mq.core.error.StartupReport;
+import io.mq.core.offline.OfflineContext;
+import io.mq.core.offline.SnapshotRestore;
+import io.mq.core.offline.StoredSnapshots;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.nio.file.Path;
 import java.util.Map;

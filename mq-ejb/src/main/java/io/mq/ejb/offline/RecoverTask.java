@@ -1,11 +1,11 @@
 package io.mq.ejb.offline;
 
 import io.mq.cluster.ratis.RaftLogSalvage;
-import io.mq.core.broker.offline.OfflineContext;
-import io.mq.core.broker.recover.Readers;
-import io.mq.core.broker.recover.Recovery;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
+import io.mq.core.offline.OfflineContext;
+import io.mq.core.recover.Readers;
+import io.mq.core.recover.Recovery;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.io.Console;
 import java.io.IOException;

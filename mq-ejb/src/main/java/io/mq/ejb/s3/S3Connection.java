@@ -7,6 +7,7 @@ import io.mq.core.objectstore.S3Config.Keys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,9 +18,11 @@ import java.security.cert.CertificateFactory;
 import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -31,14 +34,15 @@ import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.sts.StsClient;
 
 /**
  * Creates the SDK's client on first use, and holds the current keys. Every option that the SDK would look up in profile
- * files or instance metadata is set explicitly, so that a node contacts only the configured endpoint.
+ * files or instance metadata is set explicitly, so that a node contacts only the configured endpoints.
  */
 final class S3Connection implements Closeable {
 
-    /** Enough for a brief fault. Callers retry after longer outages. */
+    /** Enough for a brief fault. {@link Retries} covers longer ones. */
     private static final int ATTEMPTS_MAX = 3;
 
     /** More than the threads that use the store, so that no request waits for a connection. */
@@ -47,34 +51,50 @@ final class S3Connection implements Closeable {
     private final S3Config config;
     private volatile Keys keys;
 
+    /** Null until the first use, and if the keys come from mq's settings. */
+    private volatile RoleCredentials role;
+
     /** Guarded by {@code this}, like the fields below. Null until the first use. */
     private S3Client client;
 
     private SdkHttpClient http;
     private boolean isClosed;
 
+    /** Null unless a web identity is in use. */
+    private StsClient sts;
+
     S3Connection(S3Config config) {
         this.config = config;
-        this.keys = config.keys();
+        this.keys = config.credentials() instanceof Keys fixed ? fixed : Keys.NONE;
     }
 
-    synchronized S3Client client() throws ObjectStoreException {
+    S3Client client() throws ObjectStoreException {
+        S3Client opened = open();
+        // This is outside the lock, so that close() does not wait for a server that issues keys.
+        if (role != null) {
+            keys = role.resolve();
+        } else if (config.credentials() instanceof S3Config.KeyFile file) {
+            keys = CredentialsFile.read(file.path());
+        }
+        return opened;
+    }
+
+    private synchronized S3Client open() throws ObjectStoreException {
         if (isClosed) {
             throw new ObjectStoreException("the store is closed because the node is stopping; retry after the restart");
-        }
-        if (config.credentialsFile().isPresent()) {
-            keys = CredentialsFile.read(config.credentialsFile().get());
         }
         if (http == null) {
             http = new WriteTimeoutClient(newHttpClient(), config.timeout());
         }
         if (client == null) {
+            ignoreProfiles();
+            openRole();
             client = newClient();
         }
         return client;
     }
 
-    private S3Client newClient() throws ObjectStoreException {
+    private static void ignoreProfiles() throws ObjectStoreException {
         if (StartupReport.hasLauncher()) {
             // The SDK parses ~/.aws even if the client has its own profile file. Only these properties prevent that.
             System.setProperty("aws.configFile", "/dev/null");
@@ -87,25 +107,41 @@ final class S3Connection implements Closeable {
                     "the AWS SDK cannot parse the server's AWS profiles (%s); correct or remove the files in ~/.aws"
                             .formatted(e.getMessage()));
         }
-        ProfileFile noProfiles = ProfileFile.aggregator().build();
-        return S3Client.builder()
-                .httpClient(http)
-                .endpointOverride(config.endpoint())
-                .region(Region.of(config.region()))
+    }
+
+    private void openRole() {
+        if (config.credentials() instanceof S3Config.WebIdentity identity) {
+            sts = configure(StsClient.builder().httpClient(http), identity.stsEndpoint())
+                    .credentialsProvider(AnonymousCredentialsProvider.create())
+                    .build();
+            role = new RoleCredentials(sts);
+        } else if (config.credentials() instanceof S3Config.Container) {
+            role = new RoleCredentials();
+        }
+    }
+
+    private S3Client newClient() {
+        return configure(S3Client.builder().httpClient(http), config.endpoint())
                 .forcePathStyle(config.isPathStyle())
                 .credentialsProvider(this::credentials)
+                // Many S3-compatible servers reject the SDK's default checksums. Uploads have Content-MD5 instead.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .build();
+    }
+
+    private <B extends AwsClientBuilder<B, ?>> B configure(B builder, URI endpoint) {
+        ProfileFile noProfiles = ProfileFile.aggregator().build();
+        return builder.endpointOverride(endpoint)
+                .region(Region.of(config.region()))
                 // The mode "auto", which an environment variable can select, queries instance metadata.
                 .defaultsMode(DefaultsMode.STANDARD)
                 .dualstackEnabled(false)
                 .fipsEnabled(false)
-                // Many S3-compatible servers reject the SDK's default checksums. Objects have their own.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .overrideConfiguration(options -> options.defaultProfileFile(noProfiles)
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS_MAX)
-                                .build()))
-                .build();
+                                .build()));
     }
 
     private AwsCredentials credentials() {
@@ -176,6 +212,9 @@ final class S3Connection implements Closeable {
         isClosed = true;
         if (http != null) {
             http.close();
+        }
+        if (sts != null) {
+            sts.close();
         }
         if (client != null) {
             client.close();

@@ -8,7 +8,6 @@ import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.S3Config;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -23,15 +22,12 @@ final class S3ObjectStore implements ObjectStore {
 
     private final S3Config config;
     private final S3Connection connection;
-
-    /**
-     * Whether the server has demanded a digest, as AWS does with Object Lock. It costs a second pass over each upload.
-     */
-    private volatile boolean needsMd5;
+    private final Retries retries;
 
     S3ObjectStore(S3Config config) {
         this.config = config;
         this.connection = new S3Connection(config);
+        this.retries = new Retries(config.timeout());
     }
 
     @Override
@@ -42,26 +38,28 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public void put(String key, long bytes, Content content) throws IOException {
         String name = name(key);
-        String md5 = needsMd5 ? md5(content) : null;
+        // The server compares the digest before it stores the object, so damage in transit never replaces a sound one.
+        String md5 = md5(content);
         Upload upload = new Upload(key, bytes, content);
         try (upload) {
             call(
                     "write",
                     key,
                     s3 -> s3.putObject(
-                            put -> put.bucket(config.bucket()).key(name).contentMD5(md5), upload.body()));
+                            put -> put.bucket(config.bucket())
+                                    .key(name)
+                                    .contentMD5(md5)
+                                    .serverSideEncryption(config.encryption().orElse(null))
+                                    .ssekmsKeyId(config.kmsKeyId().orElse(null)),
+                            upload.body()));
         } catch (ObjectStoreException e) {
             upload.rethrowFailure();
-            if (md5 != null || !e.getMessage().toLowerCase(Locale.ROOT).contains("content-md5")) {
-                throw e;
-            }
-            needsMd5 = true;
-            put(key, bytes, content);
+            throw e;
         }
     }
 
     private static String md5(Content content) throws IOException {
-        try (InputStream in = content.open()) {
+        try (InputStream in = content.openForChecksum()) {
             return Md5Utils.md5AsBase64(in);
         }
     }
@@ -69,7 +67,7 @@ final class S3ObjectStore implements ObjectStore {
     @Override
     public InputStream get(String key) throws IOException {
         String name = name(key);
-        Download.Request request = range -> call(
+        Download.Request request = range -> callOnObject(
                 "read",
                 key,
                 s3 -> s3.getObject(get -> get.bucket(config.bucket()).key(name).range(range)));
@@ -110,27 +108,23 @@ final class S3ObjectStore implements ObjectStore {
     public void copy(String sourceKey, String targetKey) throws IOException {
         String source = name(sourceKey);
         String target = name(targetKey);
-        try {
-            connection
-                    .client()
-                    .copyObject(copy -> copy.sourceBucket(config.bucket())
-                            .sourceKey(source)
-                            .destinationBucket(config.bucket())
-                            .destinationKey(target));
-        } catch (RuntimeException e) {
-            // SeaweedFS reports a missing source as a bad request.
-            if (e instanceof S3Exception refusal && refusal.statusCode() == 400) {
-                get(sourceKey).close();
-            }
-            throw failure("copy", sourceKey, e);
-        }
+        // A copy does not inherit the encryption of its source.
+        callOnObject(
+                "copy",
+                sourceKey,
+                s3 -> s3.copyObject(copy -> copy.sourceBucket(config.bucket())
+                        .sourceKey(source)
+                        .destinationBucket(config.bucket())
+                        .destinationKey(target)
+                        .serverSideEncryption(config.encryption().orElse(null))
+                        .ssekmsKeyId(config.kmsKeyId().orElse(null))));
     }
 
     @Override
     public void delete(String key) throws IOException {
         String name = name(key);
         try {
-            call(
+            callOnObject(
                     "delete",
                     key,
                     s3 -> s3.deleteObject(
@@ -146,10 +140,41 @@ final class S3ObjectStore implements ObjectStore {
 
     private <T> T call(String verb, String key, Function<S3Client, T> request) throws ObjectStoreException {
         try {
-            return request.apply(connection.client());
+            return send(verb, key, request);
         } catch (RuntimeException e) {
             throw failure(verb, key, e);
         }
+    }
+
+    /**
+     * Sends a request for an object that may be missing. AWS reports that as 403 if the permission to list is limited
+     * to a prefix, and SeaweedFS reports the missing source of a copy as 400.
+     */
+    private <T> T callOnObject(String verb, String key, Function<S3Client, T> request) throws ObjectStoreException {
+        try {
+            return send(verb, key, request);
+        } catch (RuntimeException e) {
+            boolean isAmbiguous =
+                    e instanceof S3Exception refusal && (refusal.statusCode() == 400 || refusal.statusCode() == 403);
+            throw isAmbiguous && isProvenMissing(key) ? new NoSuchObjectException(this, key) : failure(verb, key, e);
+        }
+    }
+
+    /** Only a successful listing is proof, because callers treat a missing object as lost. */
+    private boolean isProvenMissing(String key) {
+        try {
+            ListObjectsV2Response page = page(key, null);
+            return !page.isTruncated()
+                    && page.contents().stream().map(S3Object::key).noneMatch((config.prefix() + key)::equals);
+        } catch (ObjectStoreException e) {
+            return false;
+        }
+    }
+
+    private <T> T send(String verb, String key, Function<S3Client, T> request) throws ObjectStoreException {
+        return retries.run(
+                () -> request.apply(connection.client()),
+                e -> failure(verb, key, e).getMessage());
     }
 
     /** Omits the cause, because its message is not redacted. */
@@ -158,6 +183,11 @@ final class S3ObjectStore implements ObjectStore {
         String advice = e.getCause() instanceof SSLException
                 ? "check mq.store.endpoint and mq.store.ca-file"
                 : "check the server, the network and mq.store.endpoint";
+        if (e instanceof RoleCredentials.UnavailableException) {
+            advice = config.credentials() instanceof S3Config.WebIdentity
+                    ? "check AWS_ROLE_ARN, AWS_WEB_IDENTITY_TOKEN_FILE, mq.store.sts-endpoint and the role's trust policy"
+                    : "check the AWS_CONTAINER_* variables and the agent that they name";
+        }
         if (e instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
             String code = Objects.toString(refusal.awsErrorDetails().errorCode(), "");
             // Status 404 alone may also mean a missing bucket or a wrong endpoint.
@@ -183,16 +213,23 @@ final class S3ObjectStore implements ObjectStore {
         if (code.equals("InvalidObjectState")) {
             return "restore the object from its archive storage class, and remove the rule that archived it";
         }
+        if (code.startsWith("KMS")) {
+            return "check mq.store.kms-key-id, and the key's state and policy";
+        }
+        if (code.equals("BadDigest")) {
+            return "the data changed on its way; check the network, any proxy and this machine's disk";
+        }
         if (status == 401 || status == 403 || code.contains("Token")) {
             return "check the store's credentials, their permissions and this machine's clock";
         }
-        return status >= 500 || status == 429
+        return status >= 500 || status == 409 || status == 429
                 ? "retry later, or check the server's log"
                 : "check mq.store.endpoint, mq.store.region and mq.store.path-style";
     }
 
     @Override
     public void close() {
+        retries.stop();
         connection.close();
     }
 }

@@ -3,6 +3,7 @@ package io.mq.ejb.s3;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,7 +94,8 @@ final class WriteTimeoutClient implements SdkHttpClient {
                 return request.call();
             } catch (IOException | RuntimeException e) {
                 if (isTimedOut) {
-                    throw new IOException("timed out after %d ms without progress".formatted(timeout.toMillis()));
+                    throw new SocketTimeoutException(
+                            "timed out after %d ms without progress".formatted(timeout.toMillis()));
                 }
                 throw e;
             } finally {

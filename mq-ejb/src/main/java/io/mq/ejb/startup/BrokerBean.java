@@ -10,7 +10,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.Exposure;
-import io.mq.core.broker.offline.SignInGuard;
+import io.mq.core.broker.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;

@@ -5,7 +5,7 @@ import io.mq.core.access.Role;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;

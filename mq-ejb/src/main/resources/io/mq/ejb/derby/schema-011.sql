@@ -4,7 +4,7 @@ CREATE TABLE group_settings (
   settings   BLOB         NOT NULL
 );
 
--- Encoded by io.mq.core.message.Lifetime.
+-- Encoded by io.mq.core.command.topic.TopicFields.
 CREATE TABLE topic_lifetime (
   topic_id INT  NOT NULL PRIMARY KEY,
   lifetime BLOB NOT NULL
@@ -20,7 +20,7 @@ CREATE TABLE backlog_page (
   PRIMARY KEY (group_name, topic_id, partition_no, page_no)
 );
 
--- Encoded by io.mq.core.state.DelayIndex.
+-- Encoded by io.mq.core.state.queue.DelayIndex.
 CREATE TABLE timetable_page (
   group_name   VARCHAR(249) NOT NULL,
   topic_id     INT          NOT NULL,

@@ -1,4 +1,4 @@
--- Encoded by io.mq.core.state.TransactionRow.
+-- Encoded by io.mq.core.state.transaction.TransactionRow.
 CREATE TABLE transaction_row (
   id          VARCHAR(400) NOT NULL PRIMARY KEY,
   plain_bytes BIGINT       NOT NULL,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.access.AccessEntry;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.client.ClientInfo;
@@ -14,6 +15,8 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
@@ -32,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -142,6 +146,19 @@ class ClusterOperationsTest {
                                 .singleElement()
                                 .asString()
                                 .contains("was removed"));
+    }
+
+    @Test
+    void followerForwardsALargeAccessEntry() {
+        Broker broker = cluster.node(follower()).broker();
+        await().atMost(SOON).until(() -> broker.status().featureLevel() == FeatureLevels.NEWEST);
+        AccessEntry.Key key = new AccessEntry.Key(AccessEntry.Type.USER, "alice");
+        AccessEntry entry = new AccessEntry(key, Map.of("padding", "x".repeat(32_000)));
+
+        await().atMost(SOON).untilAsserted(() -> {
+            CompletableFuture<Boolean> put = broker.accessEntries().put(entry, Expected.ANYTHING);
+            assertThat(put).succeedsWithin(SOON);
+        });
     }
 
     @Test

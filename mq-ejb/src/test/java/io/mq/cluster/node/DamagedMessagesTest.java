@@ -4,37 +4,130 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerStatus;
+import io.mq.core.file.ForwardingDisk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a node whose stored messages are corrupt while the other replicas are intact. */
+/** Tests nodes whose stored messages are corrupt. */
 class DamagedMessagesTest {
 
     @TempDir
     private Path directory;
 
     @Test
-    void leadershipMovesOffNodeWithCorruptMessages() throws IOException {
+    void damagedLeaderStepsDownAndIsRepairedOnceAReplicaSendsItsCopy() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             for (String nodeId : List.of("n1", "n2", "n3")) {
                 cluster.start(nodeId, directory.resolve(nodeId));
             }
+            // Until the others have joined, the first node has the only copy.
+            for (String nodeId : List.of("n1", "n2", "n3")) {
+                await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isMember);
+            }
             cluster.publish("will be damaged");
             String damaged = leader(cluster);
 
-            flipLastByteOf(segment(directory.resolve(damaged)));
+            Path segment = segment(directory.resolve(damaged));
+            byte[] sound = Files.readAllBytes(segment);
+            cluster.refuseRequests(NodeRequest.ReadSegment.class::isInstance);
+            flipLastByteOf(segment);
 
             await().atMost(SOON).ignoreExceptions().until(() -> !leader(cluster).equals(damaged));
             cluster.publish("another one takes this");
-            assertThat(cluster.node(damaged).broker().status().health().problems())
-                    .anyMatch(problem -> problem.startsWith("stored messages are damaged: "))
-                    .anyMatch(problem -> problem.contains("start this node with an empty data directory"));
+            awaitProblem(cluster, damaged, "topic 'orders', partition 0, offsets 0 to 0: no sound copy");
+
+            cluster.refuseRequests(request -> false);
+            BrokerStatus status = cluster.node(damaged).broker().status();
+            await().atMost(SOON).until(() -> status.corruptionCount() == 0);
+            assertThat(status.repairedSegments()).isOne();
+            assertThat(Files.readAllBytes(segment)).startsWith(sound);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void damageWithoutACopyDoesNotBlockANewReplica() throws IOException {
+        LocalCluster.storeOnStandaloneNode(directory.resolve("n1"), List.of("sound", "lost"));
+        flipLastByteOf(segment(directory.resolve("n1")));
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
+            // Only the transfer of the Raft snapshot can find the damage.
+            cluster.set("mq.storage.scrub-bytes-per-second", "0");
+            cluster.start("n1", directory.resolve("n1"));
+            cluster.start("n2", directory.resolve("n2"));
+            await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
+            awaitProblem(cluster, "n2", "offsets 1 to 1: no sound copy");
+            cluster.publish("replicated");
+
+            // Both nodes now have the damage, so it must not keep either from leading.
+            String former = leader(cluster);
+            cluster.ask(former, new NodeRequest.SetDraining(true));
+            await().atMost(SOON).ignoreExceptions().until(() -> !leader(cluster).equals(former));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void corruptTieredObjectIsRepairedFromTheReplicaThatStillHasItsFile() throws IOException {
+        Path store = directory.resolve("store");
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
+            cluster.set("mq.store.url", store.toString());
+            cluster.set("mq.upgrade-delay", "0s");
+            cluster.set("mq.storage.segment-bytes", "64KiB");
+            cluster.start("n1", directory.resolve("n1"));
+            // Only this node lacks disk space, and so evicts its copies.
+            cluster.start("n2", directory.resolve("n2"), new ForwardingDisk(new NioDisk()) {
+                @Override
+                public long usableBytes(Path path) {
+                    return 400 << 20;
+                }
+            });
+            cluster.publish("a".repeat(40_000));
+            Path evicted = await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> segment(directory.resolve("n2")), Files::exists);
+            cluster.publish("b".repeat(40_000));
+            TopicConfig tiered = TopicConfig.DEFAULTS.withLocalRetention(Duration.ofDays(1));
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> cluster.leader()
+                            .broker()
+                            .topics()
+                            .alter("orders", 1, tiered)
+                            .join());
+            await().atMost(SOON).until(() -> Files.notExists(evicted));
+
+            flipLastByteOf(file(store, ".*/tier/.*-p-.*"));
+
+            // The restart empties the tail cache.
+            cluster.stop("n2");
+            cluster.start("n2", directory.resolve("n2"));
+            Broker reading = cluster.node("n2").broker();
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(reading.reader()
+                                    .fetch("orders", 0, 0, 1, 1, Duration.ZERO)
+                                    .join()
+                                    .messages())
+                            .hasSize(1));
+        }
+    }
+
+    private static void awaitProblem(LocalCluster cluster, String nodeId, String text) {
+        BrokerStatus status = cluster.node(nodeId).broker().status();
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(status.health().problems()).anyMatch(problem -> problem.contains(text)));
     }
 
     private static String leader(LocalCluster cluster) {
@@ -42,9 +135,12 @@ class DamagedMessagesTest {
     }
 
     private static Path segment(Path data) throws IOException {
-        try (var files = Files.walk(data.resolve("shards"))) {
-            return files.filter(file -> file.toString().contains("orders")
-                            && file.toString().endsWith(".log"))
+        return file(data.resolve("shards"), ".*orders.*[.]log");
+    }
+
+    private static Path file(Path root, String pattern) throws IOException {
+        try (var files = Files.walk(root)) {
+            return files.filter(file -> file.toString().matches(pattern))
                     .findFirst()
                     .orElseThrow();
         }

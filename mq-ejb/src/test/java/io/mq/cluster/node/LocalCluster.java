@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Runs complete brokers in one process, each with its own files, connected by a {@link LocalNetwork}.
@@ -165,6 +166,11 @@ final class LocalCluster implements Closeable {
     /** Makes a node appear to run either the first released version or the current version. */
     void setOld(String nodeId, boolean isOld) {
         network.setOld(nodeId, isOld);
+    }
+
+    /** Makes all nodes answer some requests as a version that does not know them would. */
+    void refuseRequests(Predicate<NodeRequest> isRefused) {
+        network.refuse(isRefused);
     }
 
     /** Returns the node's Raft port, even if the node is not running. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** An in-process network in which nodes see each other immediately. The view lists the oldest member first. */
 final class LocalNetwork implements Peers.Connector, AutoCloseable {
@@ -25,6 +26,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
     private final Set<String> old = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    private volatile Predicate<NodeRequest> isRefused = request -> false;
 
     private final class Connected implements Peers {
 
@@ -104,6 +107,10 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         notifyNodes();
     }
 
+    void refuse(Predicate<NodeRequest> requests) {
+        isRefused = requests;
+    }
+
     private static NodeInfo ofTheFirstLevel(NodeInfo node) {
         return new NodeInfo(
                 node.addresses(),
@@ -130,7 +137,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         threads.execute(() -> {
             try {
-                answer.complete(asked.get().handler.answer(request));
+                byte[] known = isRefused.test(NodeRequest.decode(request)) ? new byte[] {Byte.MAX_VALUE} : request;
+                answer.complete(asked.get().handler.answer(known));
             } catch (Exception e) {
                 answer.completeExceptionally(new IOException(e.getMessage(), e));
             }

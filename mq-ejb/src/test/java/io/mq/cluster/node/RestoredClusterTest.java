@@ -8,14 +8,14 @@ import io.mq.batch.Record;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.metrics.BrokerListener;
-import io.mq.core.broker.offline.OfflineContext;
-import io.mq.core.broker.offline.SnapshotRestore;
-import io.mq.core.broker.offline.StoredSnapshots;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.Configuration;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.offline.OfflineContext;
+import io.mq.core.offline.SnapshotRestore;
+import io.mq.core.offline.StoredSnapshots;
 import io.mq.ejb.derby.TemplateCheckpointStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,29 +32,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores a snapshot of several shards, and grows the result into a cluster. */
+/** Restores a snapshot, and grows the result into a cluster. */
 @Tag("slow")
 class RestoredClusterTest {
 
-    private static final int SHARDS = 2;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir
     private Path directory;
 
-    @Test
-    void restoredNodeServesAloneAndPassesItsDataAndRetentionHoldToNewNodes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void restoredNodeServesAloneAndPassesItsDataAndRetentionHoldToNewNodes(int shards) throws IOException {
         String url = "file:" + Files.createDirectory(directory.resolve("store"));
-        takeSnapshot(url);
+        takeSnapshot(url, shards);
         restore(url, directory.resolve("n1"));
 
-        try (LocalCluster cluster = LocalCluster.withShards(SHARDS, "n1", "n2", "n3")) {
+        try (LocalCluster cluster = LocalCluster.withShards(shards, "n1", "n2", "n3")) {
             cluster.set("mq.retention.interval", "100ms");
             cluster.start("n1", directory.resolve("n1"));
-            publishToEachShard(cluster.node("n1").broker());
+            publishToEachShard(cluster.node("n1").broker(), shards);
             cluster.start("n2", directory.resolve("n2"));
             cluster.start("n3", directory.resolve("n3"));
             for (String nodeId : NODES) {
@@ -62,7 +63,7 @@ class RestoredClusterTest {
                 await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isMember);
                 await().atMost(SOON)
                         .ignoreExceptions()
-                        .untilAsserted(() -> IntStream.range(0, SHARDS)
+                        .untilAsserted(() -> IntStream.range(0, shards)
                                 .forEach(partition -> assertThat(broker.reader()
                                                 .fetch("orders", partition, 0, 10, 1000, Duration.ZERO)
                                                 .join()
@@ -79,8 +80,8 @@ class RestoredClusterTest {
         }
     }
 
-    private void takeSnapshot(String url) throws IOException {
-        try (LocalCluster cluster = LocalCluster.withShards(SHARDS, "old")) {
+    private void takeSnapshot(String url, int shards) throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(shards, "old")) {
             cluster.set("mq.store.url", url);
             cluster.set("mq.retention.interval", "1h");
             cluster.start("old", directory.resolve("old"));
@@ -88,8 +89,8 @@ class RestoredClusterTest {
             await().atMost(SOON).until(() -> broker.status().featureLevel() == FeatureLevels.NEWEST);
             TopicConfig expiring = new TopicConfig(
                     Optional.of(Duration.ofMillis(1)), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
-            retry(() -> broker.topics().create("orders", SHARDS, expiring));
-            publishToEachShard(broker);
+            retry(() -> broker.topics().create("orders", shards, expiring));
+            publishToEachShard(broker, shards);
             await().atMost(SOON).ignoreExceptions().until(() -> {
                 String job = broker.snapshots().create(false).id();
                 await().atMost(SOON)
@@ -114,9 +115,9 @@ class RestoredClusterTest {
                 .run(context);
     }
 
-    private static void publishToEachShard(Broker broker) {
+    private static void publishToEachShard(Broker broker, int shards) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
-        IntStream.range(0, SHARDS)
+        IntStream.range(0, shards)
                 .forEach(partition -> retry(() -> broker.publisher()
                         .publish(new PublishRequest(
                                 "orders", OptionalInt.of(partition), record, false, Optional.empty()))));

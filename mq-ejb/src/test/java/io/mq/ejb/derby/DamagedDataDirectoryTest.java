@@ -11,7 +11,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;

@@ -12,15 +12,15 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.AccessState;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.FeatureLevel;
-import io.mq.core.state.GroupOffset;
-import io.mq.core.state.ProducerState;
-import io.mq.core.state.ProducerStates;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.TableDelta;
+import io.mq.core.state.access.AccessState;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.producer.ProducerState;
+import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.TableDelta;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,11 +137,12 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
 
     @Test
     void featureLevel8RequiresSchemaThatOlderVersionsReject() {
-        NumberTable numbers = new NumberTable();
-
-        assertThat(numbers.schemaFor(FeatureLevel.LEVEL, 7L)).isLessThanOrEqualTo(11);
-        assertThat(numbers.schemaFor("another_number", 8L)).isLessThanOrEqualTo(11);
-        assertThat(numbers.schemaFor(FeatureLevel.LEVEL, 8L)).isGreaterThan(11);
+        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 7L))
+                .isLessThanOrEqualTo(11);
+        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, "another_number", 8L))
+                .isLessThanOrEqualTo(11);
+        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 8L))
+                .isGreaterThan(11);
     }
 
     private int schemaAfterSaving(Path directory, AccessEntry entry) throws IOException, SQLException {

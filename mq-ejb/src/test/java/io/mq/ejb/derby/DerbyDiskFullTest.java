@@ -8,7 +8,7 @@ import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Deltas;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.state.group.GroupOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

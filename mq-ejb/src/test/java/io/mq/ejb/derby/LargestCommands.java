@@ -14,77 +14,76 @@ import io.mq.core.access.TopicCreator;
 import io.mq.core.access.User;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.command.AbortCommand;
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.command.AddTopicKeyCommand;
-import io.mq.core.command.AdoptProducerCommand;
-import io.mq.core.command.AdvanceLogStartCommand;
-import io.mq.core.command.AlterTopicCommand;
-import io.mq.core.command.AppendCommand;
-import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.BarrierCommand;
-import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.CommitSnapshotCommand;
-import io.mq.core.command.ConfigureGroupCommand;
-import io.mq.core.command.CopyMessagesCommand;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.CutCommand;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.DeleteAccessEntryCommand;
-import io.mq.core.command.DeleteFencedGroupCommand;
-import io.mq.core.command.DeleteGroupCommand;
-import io.mq.core.command.DeleteGroupRecordCommand;
-import io.mq.core.command.DeleteSettledCommand;
-import io.mq.core.command.DeleteTopicCommand;
-import io.mq.core.command.EncryptPreparedCommand;
-import io.mq.core.command.ExpireProducersCommand;
-import io.mq.core.command.ExpireTransactorsCommand;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.ForgetTransactionCommand;
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.MirrorTopicCommand;
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.OpenProducerCommand;
 import io.mq.core.command.PaddingCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.PurgeQueueCommand;
-import io.mq.core.command.PutAccessEntryCommand;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.command.PutGroupRecordCommand;
-import io.mq.core.command.PutTopicCommand;
 import io.mq.core.command.RaiseLevelCommand;
-import io.mq.core.command.RedriveCommand;
-import io.mq.core.command.ReleaseClaimCommand;
-import io.mq.core.command.ResumeRetentionCommand;
-import io.mq.core.command.ScheduleCommand;
-import io.mq.core.command.SeekCommand;
-import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
-import io.mq.core.command.StoreDueTimesCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.command.TransactionParts;
-import io.mq.core.command.TransactionParts.Ack;
-import io.mq.core.command.TransactionParts.AckPart;
-import io.mq.core.command.TransactionParts.BatchPart;
-import io.mq.core.command.TransactionParts.OffsetPart;
-import io.mq.core.command.TrimCommand;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.group.AssignPartitionCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.DeleteFencedGroupCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.producer.AdoptProducerCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.CopyMessagesCommand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.PurgeQueueCommand;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.StoreDueTimesCommand;
+import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.store.CommitSnapshotCommand;
+import io.mq.core.command.store.CutCommand;
+import io.mq.core.command.store.ResumeRetentionCommand;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.MirrorTopicCommand;
+import io.mq.core.command.topic.PutTopicCommand;
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.EncryptPreparedCommand;
+import io.mq.core.command.transaction.ExpireTransactorsCommand;
+import io.mq.core.command.transaction.ForgetTransactionCommand;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionHeader;
+import io.mq.core.command.transaction.TransactionParts;
+import io.mq.core.command.transaction.TransactionParts.Ack;
+import io.mq.core.command.transaction.TransactionParts.AckPart;
+import io.mq.core.command.transaction.TransactionParts.BatchPart;
+import io.mq.core.command.transaction.TransactionParts.OffsetPart;
 import io.mq.core.encryption.ConfiguredKey;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterKey;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.ModifiedUtf8;
 import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
@@ -97,8 +96,9 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.state.GroupOffset;
-import io.mq.core.state.ProducerSequences;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.producer.ProducerSequences;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -150,10 +150,9 @@ final class LargestCommands {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(true));
 
-    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(
-            new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
     private static final TopicConfig WITH_LIFETIME =
-            CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ZERO), Optional.of(true)));
+            CONFIG.with(TopicSetting.TTL, Duration.ZERO).with(TopicSetting.KEEP_UNSETTLED, true);
 
     private static final long MASTER_KEY_ID = Long.MAX_VALUE;
 
@@ -258,6 +257,9 @@ final class LargestCommands {
                 new CreateTopicCommand(name(), 1, DELETING, SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(2, 0, DELETING),
                 new PutTopicCommand(spreadTopic(15, DELETING)),
+                new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW, 1, true),
+                new AlterTopicCommand(2, 0, DELETING, true),
+                new PutTopicCommand(spreadTopic(16, WITH_LIFETIME), true, true),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
                 new TrimCommand(PARTITION, Long.MAX_VALUE, MILLIS),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),

@@ -8,7 +8,7 @@ import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.checkpoint.OutgoingSnapshot;
-import io.mq.core.checkpoint.SnapshotTransfer;
+import io.mq.core.checkpoint.RaftSnapshotTransfer;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
 import io.mq.core.file.SimulatedDisk;
@@ -18,8 +18,8 @@ import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.journal.SimulatedRaftLog;
-import io.mq.core.state.StateImage;
 import io.mq.core.state.StateTables;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class LargestCommandsTest {
 
     @Test
     void largestCommandsSurviveJournalCheckpointRestartAndSnapshot() {
-        Seeds.forEach(1, random -> {
+        Seeds.forEach(2, random -> {
             Path derby = Files.createTempDirectory(directory, "checkpoint");
             SimulatedDisk disk = new SimulatedDisk();
             SimulatedDisk beforeCheckpoint;
@@ -104,7 +104,7 @@ class LargestCommandsTest {
                 Thread::new);
         try (ShardDataFixture receiver = ShardDataFixture.open(new SimulatedDisk(), store, journals);
                 OutgoingSnapshot sent = node.data().checkpointer().openSnapshot()) {
-            receiver.data().install(SnapshotTransfer.fetch(sent, receiver.directory(), random), replica.get());
+            receiver.data().install(RaftSnapshotTransfer.fetch(sent, receiver.directory(), random), replica.get());
             assertThat(List.of(LargestCommands.LARGEST_APPENDED, LargestCommands.LARGEST_SCHEDULED))
                     .allMatch(log ->
                             ShardDataFixture.payloads(receiver.log(log)).contains(LargestCommands.LARGEST_PAYLOAD));

@@ -1,9 +1,9 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.checkpoint.CheckpointStore;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

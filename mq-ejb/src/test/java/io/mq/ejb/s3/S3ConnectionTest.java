@@ -26,10 +26,11 @@ class S3ConnectionTest {
         try (S3Connection connection = new S3Connection(new S3Config(
                 "bucket",
                 "",
-                URI.create("http://store.invalid"),
+                URI.create("http://127.0.0.1:1"),
                 "us-east-1",
                 true,
                 new S3Config.Keys("access", "secret", ""),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ofMinutes(1)))) {

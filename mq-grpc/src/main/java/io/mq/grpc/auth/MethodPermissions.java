@@ -2,17 +2,15 @@ package io.mq.grpc.auth;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.mq.core.session.ApiOperation;
 import io.mq.core.session.Session;
-import io.mq.proto.AdminServiceGrpc;
-import io.mq.proto.MessageQueueServiceGrpc;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Defines the authorization that each gRPC method requires before a call may start. The server refuses to start if a
- * method is not listed, so a new method cannot be left unprotected by accident.
+ * Checks the authorization that each gRPC method requires before a call may start. The server refuses to start if a
+ * method has no {@link ApiOperation}, so a new method cannot be left unprotected by accident.
  */
 public final class MethodPermissions {
 
@@ -20,9 +18,7 @@ public final class MethodPermissions {
         /** Requires no authentication. Intended for health probes. */
         NONE,
         AUTHENTICATED,
-        DESCRIBE_CLUSTER,
-        /** Requires an authenticated user. The handler's {@link Session} then authorizes each operation. */
-        PER_OPERATION
+        DESCRIBE_CLUSTER
     }
 
     private final Map<String, Requirement> byMethod = new HashMap<>();
@@ -36,91 +32,13 @@ public final class MethodPermissions {
         byService.put("grpc.reflection.v1.ServerReflection", reflection);
         byService.put("grpc.reflection.v1alpha.ServerReflection", reflection);
         byService.put("grpc.channelz.v1.Channelz", Requirement.DESCRIBE_CLUSTER);
-        put(
-                AdminServiceGrpc.SERVICE_NAME,
-                Requirement.AUTHENTICATED,
-                "Ping",
-                "PingStream",
-                "WatchLeader",
-                "DescribeCaller");
-        put(
-                AdminServiceGrpc.SERVICE_NAME,
-                Requirement.PER_OPERATION,
-                "DescribeCluster",
-                "DrainNode",
-                "ResumeNode",
-                "RemoveNode",
-                "TransferLeader",
-                "FinishUpgrade",
-                "ShredTopic",
-                "ListUsers",
-                "CreateUser",
-                "AlterUser",
-                "DeleteUser",
-                "ListAccessRules",
-                "AddAccessRule",
-                "DeleteAccessRule",
-                "ListQuotas",
-                "SetQuota",
-                "DeleteQuota",
-                "ListTokens",
-                "CreateToken",
-                "DeleteToken",
-                "ExplainAccess",
-                "ListAuditEvents");
-        put(
-                MessageQueueServiceGrpc.SERVICE_NAME,
-                Requirement.PER_OPERATION,
-                "CreateTopic",
-                "Publish",
-                "PublishBatch",
-                "PublishStream",
-                "Subscribe",
-                "Consume",
-                "Join",
-                "Fetch",
-                "Peek",
-                "CommitOffset",
-                "ListTopics",
-                "DescribeTopic",
-                "AlterTopic",
-                "DeleteTopic",
-                "PurgeTopic",
-                "PurgeConsumerGroup",
-                "FetchOffsets",
-                "Seek",
-                "ListConsumerGroups",
-                "DescribeConsumerGroup",
-                "DeleteConsumerGroup",
-                "AlterConsumerGroup",
-                "ExplainDelivery",
-                "Receive",
-                "Settle",
-                "ListQueuedMessages",
-                "FreeMessages",
-                "SkipMessages",
-                "EditMessage",
-                "Redrive",
-                "KeepConnection",
-                "CloseConnection",
-                "AcquireClaim",
-                "ReleaseClaim",
-                "Unsubscribe",
-                "EnsureDestination",
-                "Transact",
-                "AbortTransaction",
-                "PrepareTransaction",
-                "DecideTransaction",
-                "ListTransactions",
-                "ForgetTransaction",
-                "ListScheduled",
-                "CancelMatchingScheduled",
-                "CancelScheduled");
+        ApiOperation.rpcs().forEach(rpc -> byMethod.put(rpc.method(), requirementOf(rpc.permission())));
     }
 
-    private void put(String service, Requirement required, String... methods) {
-        Arrays.stream(methods)
-                .forEach(method -> byMethod.put(MethodDescriptor.generateFullMethodName(service, method), required));
+    private static Requirement requirementOf(ApiOperation.Permission permission) {
+        return switch (permission) {
+            case ANY_USER, BY_SESSION -> Requirement.AUTHENTICATED;
+        };
     }
 
     /** @throws IllegalStateException if a method of these services has no requirement defined */
@@ -137,7 +55,7 @@ public final class MethodPermissions {
             required = byService.get(MethodDescriptor.extractFullServiceName(method));
         }
         if (required == null) {
-            throw new IllegalStateException("no authorization requirement is defined for " + method);
+            throw ApiOperation.undeclared(method);
         }
         return required;
     }
@@ -149,7 +67,7 @@ public final class MethodPermissions {
     /** @throws io.mq.core.error.BrokerException if the caller is not allowed to start the call */
     void authorize(String method, Session session) {
         switch (requirement(method)) {
-            case AUTHENTICATED, PER_OPERATION -> session.requireUser();
+            case AUTHENTICATED -> session.requireUser();
             case DESCRIBE_CLUSTER -> session.requireClusterVisible();
             case NONE -> {}
         }

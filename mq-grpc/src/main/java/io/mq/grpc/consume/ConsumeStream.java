@@ -3,7 +3,7 @@ package io.mq.grpc.consume;
 import static io.mq.core.message.Bounds.invalid;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;

@@ -1,6 +1,6 @@
 package io.mq.grpc.consume;
 
-import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;

@@ -1,7 +1,7 @@
 package io.mq.grpc.consume;
 
 import io.mq.core.broker.group.StuckReaders;
-import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.FetchSession;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;

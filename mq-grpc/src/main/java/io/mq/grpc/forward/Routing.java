@@ -6,12 +6,11 @@ import io.grpc.ServerServiceDefinition;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.Router;
 import io.mq.core.cluster.Operation;
+import io.mq.core.session.ApiOperation;
 import io.mq.grpc.wire.RequestAddress;
-import io.mq.proto.MessageQueueServiceGrpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -19,30 +18,6 @@ import java.util.function.Supplier;
  * node, or the leader of a one-shard cluster, uses the local handler directly, so routing adds no cost per message.
  */
 public final class Routing extends HandlerRegistry {
-
-    /** The methods that publish, read or change messages. They are routed as {@link Operation#MESSAGES}. */
-    private static final Set<String> MESSAGE_METHODS = Set.of(
-            MessageQueueServiceGrpc.getFetchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPeekMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPublishMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPublishBatchMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPublishStreamMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getReceiveMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getSettleMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getListQueuedMessagesMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getFreeMessagesMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getSkipMessagesMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getEditMessageMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getRedriveMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getTransactMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getAbortTransactionMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getPrepareTransactionMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getDecideTransactionMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getListTransactionsMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getForgetTransactionMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getListScheduledMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getCancelMatchingScheduledMethod().getFullMethodName(),
-            MessageQueueServiceGrpc.getCancelScheduledMethod().getFullMethodName());
 
     private final Router router;
     private final ServerServiceDefinition service;
@@ -59,11 +34,20 @@ public final class Routing extends HandlerRegistry {
                 ServerMethodDefinition<?, ?> addressed = forwarding.addressed(method);
                 handlers.put(name, () -> addressed);
             } else {
-                Operation operation = MESSAGE_METHODS.contains(name) ? Operation.MESSAGES : Operation.CATALOG;
+                Operation operation = operationOf(ApiOperation.requireRpc(name).route());
                 ServerMethodDefinition<?, ?> forwarded = forwarding.of(method);
                 handlers.put(name, () -> router.route(operation).isLeading() ? method : forwarded);
             }
         }
+    }
+
+    /** Returns the operation of a call that is routed without reading its first request. */
+    private static Operation operationOf(ApiOperation.Route route) {
+        return switch (route) {
+            case LOCAL -> Operation.LOCAL;
+            case MESSAGES, TRANSACTION -> Operation.MESSAGES;
+            case CATALOG, GROUP, SUBSCRIBER, CONSUMER, MEMBER -> Operation.CATALOG;
+        };
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.mq.grpc.wire;
 
 import static io.mq.core.message.Bounds.invalid;
 
-import io.mq.core.command.CommitOffsetCommand.Committed;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.delivery.DeliveryAttempts;
 import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.PartitionSlice;

@@ -1,30 +1,28 @@
 package io.mq.grpc.wire;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Operation;
 import io.mq.core.error.BrokerException;
+import io.mq.core.session.ApiOperation;
 import io.mq.proto.AckMode;
-import io.mq.proto.AlterConsumerGroupRequest;
-import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
-import io.mq.proto.DeleteConsumerGroupRequest;
-import io.mq.proto.DescribeConsumerGroupRequest;
-import io.mq.proto.ExplainDeliveryRequest;
-import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
-import io.mq.proto.SeekRequest;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionOffset;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -44,46 +42,62 @@ public record RequestAddress(
      */
     private static final RequestAddress ANYWHERE = ofGroup("");
 
-    private static final Map<String, Reading> BY_METHOD = Map.of(
-            MessageQueueServiceGrpc.getSubscribeMethod().getFullMethodName(),
-            bytes -> {
-                SubscribeRequest request = SubscribeRequest.parseFrom(bytes);
-                return of(request.getConsumerGroup(), List.of(request.getTopic()))
-                        .wantingMessages(OptionalInt.empty());
-            },
-            MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName(),
-            bytes -> {
-                ConsumeInit init = ConsumeRequest.parseFrom(bytes).getInit();
-                return init.getAckMode() == AckMode.QUEUE ? of(init) : of(init).wantingMessages(shardOf(init));
-            },
-            MessageQueueServiceGrpc.getJoinMethod().getFullMethodName(),
-            bytes -> of(ConsumeRequest.parseFrom(bytes).getInit()),
-            MessageQueueServiceGrpc.getCommitOffsetMethod().getFullMethodName(),
-            bytes -> ofGroup(CommitOffsetRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getFetchOffsetsMethod().getFullMethodName(),
-            bytes -> ofGroup(FetchOffsetsRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getSeekMethod().getFullMethodName(),
-            bytes -> ofGroup(SeekRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getDescribeConsumerGroupMethod().getFullMethodName(),
-            bytes -> ofGroup(DescribeConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getDeleteConsumerGroupMethod().getFullMethodName(),
-            bytes -> ofGroup(DeleteConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getAlterConsumerGroupMethod().getFullMethodName(),
-            bytes -> ofGroup(AlterConsumerGroupRequest.parseFrom(bytes).getConsumerGroup()),
-            MessageQueueServiceGrpc.getExplainDeliveryMethod().getFullMethodName(),
-            bytes -> ofGroup(ExplainDeliveryRequest.parseFrom(bytes).getConsumerGroup()));
-
-    private static final ServiceDescriptor SERVICE =
-            TransactRequest.getDescriptor().getFile().findServiceByName("MessageQueueService");
-
-    private static final String TRANSACT =
-            MessageQueueServiceGrpc.getTransactMethod().getFullMethodName();
+    /** The readers of the methods that are routed by their first request, by full method name. */
+    private static final Map<String, Reading> BY_METHOD = readings();
 
     /** The address of a transaction that needs no group coordinator. */
     private static final RequestAddress MESSAGES = new RequestAddress("", List.of(), false, OptionalInt.empty(), false);
 
     private interface Reading {
-        RequestAddress of(byte[] request) throws InvalidProtocolBufferException;
+        RequestAddress of(byte[] request) throws IOException;
+    }
+
+    private static Map<String, Reading> readings() {
+        Map<String, Reading> readings = new HashMap<>();
+        for (MethodDescriptor<?, ?> method :
+                MessageQueueServiceGrpc.getServiceDescriptor().getMethods()) {
+            String name = method.getFullMethodName();
+            Message prototype =
+                    (Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
+            findReading(ApiOperation.requireRpc(name).route(), prototype)
+                    .ifPresent(reading -> readings.put(name, request -> {
+                        RequestElements.requireWithinLimit(prototype.getDescriptorForType(), request);
+                        return reading.of(request);
+                    }));
+        }
+        return Map.copyOf(readings);
+    }
+
+    private static Optional<Reading> findReading(ApiOperation.Route route, Message prototype) {
+        return switch (route) {
+            case LOCAL, CATALOG, MESSAGES -> Optional.empty();
+            case GROUP -> Optional.of(groupReading(prototype));
+            case SUBSCRIBER -> Optional.of(RequestAddress::ofSubscriber);
+            case CONSUMER -> Optional.of(RequestAddress::ofConsumer);
+            case MEMBER ->
+                Optional.of(request -> of(ConsumeRequest.parseFrom(request).getInit()));
+            case TRANSACTION -> Optional.of(RequestAddress::ofTransaction);
+        };
+    }
+
+    private static Reading groupReading(Message prototype) {
+        Descriptor type = prototype.getDescriptorForType();
+        FieldDescriptor group = type.findFieldByName("consumer_group");
+        if (group == null) {
+            throw new IllegalStateException(type.getName() + " needs a consumer_group field to be routed by group");
+        }
+        return request ->
+                ofGroup((String) prototype.getParserForType().parseFrom(request).getField(group));
+    }
+
+    private static RequestAddress ofSubscriber(byte[] request) throws IOException {
+        SubscribeRequest subscribe = SubscribeRequest.parseFrom(request);
+        return of(subscribe.getConsumerGroup(), List.of(subscribe.getTopic())).wantingMessages(OptionalInt.empty());
+    }
+
+    private static RequestAddress ofConsumer(byte[] request) throws IOException {
+        ConsumeInit init = ConsumeRequest.parseFrom(request).getInit();
+        return init.getAckMode() == AckMode.QUEUE ? of(init) : of(init).wantingMessages(shardOf(init));
     }
 
     public static RequestAddress of(ConsumeInit init) {
@@ -135,18 +149,12 @@ public record RequestAddress(
 
     /** Returns whether calls of this method are routed by their first request. */
     public static boolean isRoutedByRequest(String method) {
-        return BY_METHOD.containsKey(method) || method.equals(TRANSACT);
+        return BY_METHOD.containsKey(method);
     }
 
     public static RequestAddress of(String method, byte[] request) {
         try {
-            RequestElements.requireWithinLimit(
-                    SERVICE.findMethodByName(MethodDescriptor.extractBareMethodName(method))
-                            .getInputType(),
-                    request);
-            return method.equals(TRANSACT)
-                    ? ofTransaction(request)
-                    : BY_METHOD.get(method).of(request);
+            return BY_METHOD.get(method).of(request);
         } catch (IOException | BrokerException e) {
             return ANYWHERE;
         }

@@ -1,7 +1,7 @@
 package io.mq.grpc.wire;
 
 import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.proto.SeekResponse;

@@ -3,8 +3,8 @@ package io.mq.grpc.wire;
 import io.mq.core.broker.topic.Shredded;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.proto.RetiredMasterKey;
 import io.mq.proto.ShredTopicResponse;
 import io.mq.proto.TopicSummary;
@@ -24,16 +24,21 @@ public final class TopicMessages {
                         config.hasRetentionBytes() ? OptionalLong.of(config.getRetentionBytes()) : OptionalLong.empty(),
                         config.hasMessageBytesMax() ? OptionalInt.of(config.getMessageBytesMax()) : OptionalInt.empty(),
                         config.hasValidateCompressed() ? Optional.of(config.getValidateCompressed()) : Optional.empty())
-                .withLifetime(new Lifetime(
-                        Times.optional("config.ttl", config.hasTtl(), config.getTtl()),
-                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty(),
+                .withOptional(TopicSetting.TTL, Times.optional("config.ttl", config.hasTtl(), config.getTtl()))
+                .withOptional(
+                        TopicSetting.KEEP_UNSETTLED,
+                        config.hasKeepUnsettled() ? Optional.of(config.getKeepUnsettled()) : Optional.empty())
+                .withOptional(
+                        TopicSetting.LOCAL_RETENTION,
                         config.getRemoveLocalRetention()
                                 ? Optional.of(TopicConfig.FOREVER)
                                 : Times.optional(
                                         "config.local_retention",
                                         config.hasLocalRetention(),
-                                        config.getLocalRetention()),
-                        config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty()));
+                                        config.getLocalRetention()))
+                .withOptional(
+                        TopicSetting.DELETE_SETTLED,
+                        config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty());
     }
 
     private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -42,9 +47,9 @@ public final class TopicMessages {
         config.shownRetentionBytes().ifPresent(response::setRetentionBytes);
         config.messageBytesMax().ifPresent(response::setMessageBytesMax);
         config.validateCompressed().ifPresent(response::setValidateCompressed);
-        config.lifetime().ttl().map(Times::toProto).ifPresent(response::setTtl);
-        config.lifetime().keepUnsettled().ifPresent(response::setKeepUnsettled);
-        config.lifetime().deleteSettled().ifPresent(response::setDeleteSettled);
+        config.get(TopicSetting.TTL).map(Times::toProto).ifPresent(response::setTtl);
+        config.get(TopicSetting.KEEP_UNSETTLED).ifPresent(response::setKeepUnsettled);
+        config.get(TopicSetting.DELETE_SETTLED).ifPresent(response::setDeleteSettled);
         config.localRetention().map(Times::toProto).ifPresent(response::setLocalRetention);
         return response.build();
     }

@@ -11,7 +11,6 @@ import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.web.console.ConsolePage;
 import io.mq.web.forward.HttpForwarder;
-import io.mq.web.grizzly.TlsFilter;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.OriginAttribute;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -33,8 +32,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.glassfish.grizzly.http.HttpRequestPacket;
 
 /** Authenticates all requests except those for the console's files, and rejects cross-site requests. */
 @ApplicationScoped
@@ -115,7 +112,7 @@ public class HttpAuthenticator {
     }
 
     /** Authenticates the caller without blocking a thread, before the request reaches the container. */
-    public CompletableFuture<Void> authenticateEarly(HttpRequestPacket request, Executor executor) {
+    public CompletableFuture<Void> authenticateEarly(EarlyRequest request, Executor executor) {
         if (request.getAttribute(SESSION) != null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -128,7 +125,7 @@ public class HttpAuthenticator {
     }
 
     /** Returns the session for a request that bypasses the container. Unlike {@link #admit}, makes no cross-site check. */
-    CompletableFuture<Session> sessionOf(HttpRequestPacket request, Executor executor) {
+    public CompletableFuture<Session> sessionOf(EarlyRequest request, Executor executor) {
         return authenticateEarly(request, executor)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionallyCompose(failure ->
@@ -139,12 +136,8 @@ public class HttpAuthenticator {
                 });
     }
 
-    private RequestOrigin origin(HttpRequestPacket request) {
-        return RequestOrigin.of(
-                sessions.proxies(),
-                request.getRemoteAddress(),
-                name -> StreamSupport.stream(request.getHeaders().values(name).spliterator(), false)
-                        .toList());
+    private RequestOrigin origin(EarlyRequest request) {
+        return RequestOrigin.of(sessions.proxies(), request.getRemoteAddress(), request::getHeaders);
     }
 
     public static Session of(HttpServletRequest request) {
@@ -250,8 +243,8 @@ public class HttpAuthenticator {
                 .retryAfter(BUSY_RETRY);
     }
 
-    private Credentials credentials(HttpRequestPacket request) {
-        return credentials(request::getHeader, TlsFilter.clientCertificates(request.getConnection()), origin(request));
+    private Credentials credentials(EarlyRequest request) {
+        return credentials(request::getHeader, request.getClientCertificates(), origin(request));
     }
 
     private static Credentials credentials(HttpServletRequest request) {

@@ -11,7 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.glassfish.grizzly.http.HttpRequestPacket;
 
 /**
  * Delays requests that need a leader while no leader is known. In the launcher, the requests wait before they enter the servlet
@@ -64,11 +63,6 @@ public final class LeaderWait {
         return waiter.done()
                 .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenRun(() -> waiters.remove(waiter));
-    }
-
-    /** Like {@link #await(String, boolean)}, in the launcher. */
-    public CompletableFuture<Void> await(HttpRequestPacket request) {
-        return await(request.getRequestURI(), request.containsHeader(HttpForwarder.FORWARDED_BY));
     }
 
     int waitingCount() {

@@ -60,7 +60,7 @@ public final class TlsFilter extends SSLBaseFilter {
     }
 
     /** Returns the client's certificate chain, leaf first, or an empty list if the client presented none. */
-    public static List<X509Certificate> clientCertificates(Connection<?> connection) {
+    static List<X509Certificate> clientCertificates(Connection<?> connection) {
         SSLEngine engine = SSLUtils.getSSLEngine(connection);
         try {
             return engine == null

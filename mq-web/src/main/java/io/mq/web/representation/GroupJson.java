@@ -6,7 +6,7 @@ import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
-import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;

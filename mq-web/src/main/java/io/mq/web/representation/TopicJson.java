@@ -2,8 +2,8 @@ package io.mq.web.representation;
 
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.config.DurationText;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Traffic;
@@ -72,11 +72,12 @@ public final class TopicJson {
                                     ? OptionalInt.empty()
                                     : OptionalInt.of(config.messageBytesMax),
                             Optional.ofNullable(config.validateCompressed))
-                    .withLifetime(new Lifetime(
-                            span("config.ttl", config.ttl),
-                            Optional.ofNullable(config.keepUnsettled),
-                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan),
-                            Optional.ofNullable(config.deleteSettled)));
+                    .withOptional(TopicSetting.TTL, span("config.ttl", config.ttl))
+                    .withOptional(TopicSetting.KEEP_UNSETTLED, Optional.ofNullable(config.keepUnsettled))
+                    .withOptional(
+                            TopicSetting.LOCAL_RETENTION,
+                            Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan))
+                    .withOptional(TopicSetting.DELETE_SETTLED, Optional.ofNullable(config.deleteSettled));
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -109,9 +110,9 @@ public final class TopicJson {
                             ? (Integer) config.messageBytesMax().getAsInt()
                             : null,
                     config.validateCompressed().orElse(null),
-                    shown(config.lifetime().ttl()),
-                    config.lifetime().keepUnsettled().orElse(null),
-                    config.lifetime().deleteSettled().orElse(null),
+                    shown(config.get(TopicSetting.TTL)),
+                    config.get(TopicSetting.KEEP_UNSETTLED).orElse(null),
+                    config.get(TopicSetting.DELETE_SETTLED).orElse(null),
                     config.localRetention().map(DurationText::format).orElse(null));
         }
     }

@@ -88,7 +88,7 @@ public final class Exchange {
         return Optional.ofNullable(refusal);
     }
 
-    void refuse(BrokerException reason) {
+    public void refuse(BrokerException reason) {
         refusal = reason;
     }
 
@@ -96,7 +96,7 @@ public final class Exchange {
         return StallDetector.TICK.multipliedBy(ticksSinceRefusal.get());
     }
 
-    HttpMemory.Charge requestMemory() {
+    public HttpMemory.Charge requestMemory() {
         return request;
     }
 
@@ -137,7 +137,7 @@ public final class Exchange {
      * Counts the request line and headers against the node's header memory limit until the exchange ends. If they do
      * not fit, rejects the request and returns false.
      */
-    synchronized boolean tryHoldHead(long bytes) {
+    public synchronized boolean tryHoldHead(long bytes) {
         try {
             headBytes = isClosed ? 0 : bytes;
             all.acquireHead(headBytes);
@@ -165,7 +165,7 @@ public final class Exchange {
     }
 
     /** @param isReceiving whether the node is waiting for more of the request body */
-    void setReceiving(boolean isReceiving) {
+    public void setReceiving(boolean isReceiving) {
         this.isReceiving = isReceiving;
     }
 
@@ -174,7 +174,7 @@ public final class Exchange {
     }
 
     /** Records response bytes that were queued for the socket. They count as unsent until {@link #sent} is called. */
-    synchronized void written(int bytes) {
+    public synchronized void written(int bytes) {
         if (unsentBytes == 0 && !isClosed) {
             sent = new CompletableFuture<>();
         }
@@ -189,11 +189,11 @@ public final class Exchange {
         return responding;
     }
 
-    synchronized boolean hasLargeBacklog() {
+    public synchronized boolean hasLargeBacklog() {
         return unsentBytes > HttpMemory.TINY_BYTES;
     }
 
-    void sent(int bytes) {
+    public void sent(int bytes) {
         stalls.recordProgress(bytes);
         CompletableFuture<Void> drained;
         synchronized (this) {
@@ -228,7 +228,7 @@ public final class Exchange {
         return channel.isOpen() && !isClosed();
     }
 
-    void completeResponse() {
+    public void completeResponse() {
         synchronized (this) {
             isResponseComplete = true;
         }
@@ -268,7 +268,7 @@ public final class Exchange {
         close();
     }
 
-    void close() {
+    public void close() {
         long heldHeadBytes;
         synchronized (this) {
             if (isClosed) {

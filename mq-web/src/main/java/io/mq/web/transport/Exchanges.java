@@ -22,7 +22,13 @@ import java.util.function.Supplier;
  *
  * <p>Thread-safe.
  */
-final class Exchanges {
+public final class Exchanges {
+
+    /**
+     * The largest request head (the request line and headers) that fits in the heap allowed for each connection. Only
+     * larger heads count with their size against the node's header memory limit.
+     */
+    public static final int SMALL_HEAD_BYTES = 8 << 10;
 
     private static final Logger LOG = System.getLogger(Exchanges.class.getName());
 
@@ -48,7 +54,7 @@ final class Exchanges {
     private final AtomicLong headBytes = new AtomicLong();
 
     /** @param openMax the limit on open requests. Long polls leave half of it to publishes, acks and health checks. */
-    Exchanges(MemoryBudget memory, Executor workers, int openMax) {
+    public Exchanges(MemoryBudget memory, Executor workers, int openMax) {
         this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS), UPLOAD_WAIT_MAX);
         this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES), RESPONSE_WAIT_MAX);
         this.workers = workers;
@@ -61,11 +67,11 @@ final class Exchanges {
         return requests;
     }
 
-    HttpMemory responses() {
+    public HttpMemory responses() {
         return responses;
     }
 
-    Executor executor() {
+    public Executor executor() {
         return this::execute;
     }
 
@@ -86,7 +92,7 @@ final class Exchanges {
      * Runs the task with the application's class loader, because JSON-B and JAX-RS find their providers through the
      * thread's context class loader.
      */
-    static <T> T callInApplication(Supplier<T> task) {
+    public static <T> T callInApplication(Supplier<T> task) {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(Exchanges.class.getClassLoader());
@@ -97,7 +103,7 @@ final class Exchanges {
         }
     }
 
-    Exchange begin(ClientChannel channel) {
+    public Exchange begin(ClientChannel channel) {
         Exchange exchange = new Exchange(this, channel);
         open.add(exchange);
         return exchange;
@@ -108,7 +114,7 @@ final class Exchanges {
     }
 
     /** Returns a future that completes when the currently open exchanges have ended, or the grace period has. */
-    CompletableFuture<Void> drain(Duration grace) {
+    public CompletableFuture<Void> drain(Duration grace) {
         CompletableFuture<?>[] ends = open.stream()
                 .filter(Exchange::isAwaitedAtShutdown)
                 .map(Exchange::whenClosed)
@@ -138,7 +144,7 @@ final class Exchanges {
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the limit would be exceeded
      */
     void acquireHead(long bytes) {
-        long limit = bytes > Connections.SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
+        long limit = bytes > SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
         if (headBytes.addAndGet(bytes) > limit) {
             headBytes.addAndGet(-bytes);
             throw HttpLimit.HEADERS.refusal(headBytesMax);
@@ -154,7 +160,7 @@ final class Exchanges {
      * Disconnects stalled clients, ends long waits, and releases the memory of closed connections. Called once per
      * {@link StallDetector#TICK}.
      */
-    void check() {
+    public void check() {
         boolean areRequestsContended = requests.isContended();
         boolean areResponsesContended = responses.isContended();
         open.forEach(exchange -> exchange.check(areRequestsContended, areResponsesContended));

@@ -52,7 +52,7 @@ public final class HttpMemory {
         waits.tick();
     }
 
-    long usedBytes() {
+    public long usedBytes() {
         return account.used();
     }
 
@@ -70,7 +70,7 @@ public final class HttpMemory {
      * Returns whether the bodies that were charged without queuing for memory use more than twice the share's limit.
      * This is possible because bytes that are already in memory are charged even beyond the limit.
      */
-    boolean isExhausted() {
+    public boolean isExhausted() {
         return bypassBytes.get() > 2 * account.limit();
     }
 

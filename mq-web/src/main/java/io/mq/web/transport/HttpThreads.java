@@ -6,12 +6,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the timer threads that the HTTP layer owns. */
-final class HttpThreads {
+public final class HttpThreads {
 
     private HttpThreads() {}
 
     /** Runs the task once per {@link StallDetector#TICK}, until the returned executor is shut down. */
-    static ScheduledExecutorService everyTick(Runnable task) {
+    public static ScheduledExecutorService everyTick(Runnable task) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(BrokerThreads.named("mq-http-timer"));
         long tick = StallDetector.TICK.toMillis();

@@ -52,6 +52,7 @@ public final class ServletTransport implements AutoCloseable {
 
     private final ExecutorService workers = Executors.newCachedThreadPool(BrokerThreads.named("mq-http"));
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final ClientChannel.Finder channels;
     private final Exchanges exchanges;
     private final ScheduledExecutorService timer;
     private final long bodyBytesMax;
@@ -60,7 +61,8 @@ public final class ServletTransport implements AutoCloseable {
     /** Separate from {@link #timer}, which closes connections and may therefore block until a reader is woken. */
     private final ScheduledExecutorService waker = HttpThreads.everyTick(waits::wakeDisconnected);
 
-    public ServletTransport(MemoryBudget memory, Configuration configuration) {
+    public ServletTransport(MemoryBudget memory, Configuration configuration, ClientChannel.Finder channels) {
+        this.channels = channels;
         this.exchanges = new Exchanges(memory, workers, REQUESTS_MAX);
         this.timer = HttpThreads.everyTick(exchanges::check);
         this.bodyBytesMax = Upload.bytesMax(configuration);
@@ -87,7 +89,7 @@ public final class ServletTransport implements AutoCloseable {
 
     private ClientChannel channelOf(HttpServletRequest request) {
         try {
-            return GrizzlyChannel.behind(request);
+            return channels.behind(request);
         } catch (ReflectiveOperationException | LinkageError e) {
             if (!hasWarned.getAndSet(true)) {
                 LOG.log(

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Collects the body of one request as it arrives, and charges it to the memory budget. Used by one thread at a time. */
-final class Upload {
+public final class Upload {
 
     /**
      * A body is charged at four times its size, because it is copied: it exists as received, in decoded form, as a
      * message and in a batch.
      */
-    static final int COPIES = 4;
+    public static final int COPIES = 4;
 
     /** The most body bytes to buffer before the caller must be authenticated. */
     private static final int ANONYMOUS_BYTES_MAX = HttpMemory.TINY_BYTES / COPIES;
@@ -57,7 +57,7 @@ final class Upload {
      * @param signIn authenticates the caller. It is called at most once, before reading continues beyond
      *     {@code ANONYMOUS_BYTES_MAX}. Its future must complete immediately or on a worker thread.
      */
-    Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
+    public Upload(Exchange exchange, long declaredBytes, long bytesMax, Supplier<CompletableFuture<Void>> signIn) {
         this.exchange = exchange;
         this.declaredBytes = declaredBytes;
         this.bytesMax = bytesMax;
@@ -65,7 +65,7 @@ final class Upload {
     }
 
     /** Returns the limit for a body. It is 4/3 of the largest message, because base64 encodes three bytes as four. */
-    static long bytesMax(Configuration configuration) {
+    public static long bytesMax(Configuration configuration) {
         return configuration.get(LimitSettings.MESSAGE_BYTES_MAX) / 3 * 4 + OVERHEAD_BYTES;
     }
 
@@ -73,7 +73,7 @@ final class Upload {
      * Appends a part of the body. The bytes are copied, because a small slice would keep Grizzly's whole read buffer in
      * memory.
      */
-    void add(ByteBuffer part) {
+    public void add(ByteBuffer part) {
         receivedBytes += part.remaining();
         exchange.received(part.remaining());
         if (!isRefused() && Math.max(declaredBytes, receivedBytes) > bytesMax) {
@@ -94,7 +94,7 @@ final class Upload {
      * Returns a future that completes, immediately or on a worker thread, when more of the body may be read. The future
      * never fails: if the request is rejected, the rest of its body is discarded.
      */
-    CompletableFuture<Void> whenReadyForMore() {
+    public CompletableFuture<Void> whenReadyForMore() {
         if (isRefused()) {
             return READY;
         }
@@ -122,7 +122,7 @@ final class Upload {
                         COPIES * (declaredBytes < 0 ? bytesMax : declaredBytes), body.size(), exchange.executor());
     }
 
-    void refuseAsBroken() {
+    public void refuseAsBroken() {
         refuse(Field.invalid("body", "breaks off, or its chunks are malformed"));
     }
 
@@ -137,7 +137,7 @@ final class Upload {
     }
 
     /** Returns whether to respond without reading the rest of the body. */
-    boolean isAbandoned() {
+    public boolean isAbandoned() {
         return isRefused()
                 && receivedBytes > DISCARDED_BYTES_MIN
                 && (Math.max(declaredBytes, receivedBytes) > DISCARDED_BYTES_MAX
@@ -145,7 +145,7 @@ final class Upload {
     }
 
     /** Returns the whole body, or no blocks if the request was rejected. Each block starts at index 0 of its array. */
-    List<ByteBuffer> finish() {
+    public List<ByteBuffer> finish() {
         exchange.requestMemory().resize(COPIES * body.size());
         return body.take();
     }

@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +80,7 @@ class LeaderWaitTest {
     @Test
     void requestAboveTheLimitIsRejectedWithoutWaiting() throws IOException {
         for (int i = 0; i < HttpForwarder.REQUESTS_MAX; i++) {
-            assertThat(node.leaderWait().await(listTopics())).isNotDone();
+            assertThat(node.leaderWait().await(TOPICS, false)).isNotDone();
         }
 
         assertThat(get(TOPICS).body()).contains("NOT_LEADER");
@@ -91,7 +90,7 @@ class LeaderWaitTest {
     void waitEndsAtTheTimeout() {
         LeaderWait wait = new LeaderWait(node.broker(), Duration.ofMillis(1));
 
-        assertThat(wait.await(listTopics())).succeedsWithin(TIMEOUT);
+        assertThat(wait.await(TOPICS, false)).succeedsWithin(TIMEOUT);
         assertThat(wait.waitingCount()).isZero();
     }
 
@@ -123,9 +122,5 @@ class LeaderWaitTest {
 
     private Answer get(String path, String... headers) throws IOException {
         return new RawHttp(node.address()).send("GET", path, new byte[0], headers);
-    }
-
-    private static HttpRequestPacket listTopics() {
-        return HttpRequestPacket.builder().method("GET").uri(TOPICS).build();
     }
 }

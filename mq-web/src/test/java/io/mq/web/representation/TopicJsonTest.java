@@ -2,8 +2,8 @@ package io.mq.web.representation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,8 +42,7 @@ class TopicJsonTest {
         assertMeans(new TopicSettings(null, null, null, false, null, null, null, null), validating(false));
         assertMeans(
                 new TopicSettings(null, null, null, null, null, false, true, null),
-                TopicConfig.DEFAULTS.withLifetime(
-                        new Lifetime(Optional.empty(), Optional.of(false), Optional.empty(), Optional.of(true))));
+                TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, false).with(TopicSetting.DELETE_SETTLED, true));
         assertMeans(new TopicSettings(null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 

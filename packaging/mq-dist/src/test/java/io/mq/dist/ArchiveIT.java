@@ -98,6 +98,11 @@ class ArchiveIT {
     }
 
     @Test
+    void manualLinksOnlyToFilesInTheArchive() throws IOException {
+        Manual.assertLinksResolve(unpacked);
+    }
+
+    @Test
     void everyLibraryHasItsLicense() throws IOException {
         Path licenses = unpacked.resolve("licenses");
         List<String[]> rows = Files.readAllLines(licenses.resolve("README.md")).stream()
@@ -117,7 +122,7 @@ class ArchiveIT {
                 .contains("lib/derby.jar")
                 .allMatch(
                         jar -> jar.matches("(lib/)?(mq-.*|%s)(-\\d.*)?\\.jar".formatted(listed)),
-                        "listed in mq-dist/src/licenses/README.md");
+                        "listed in packaging/mq-dist/src/licenses/README.md");
         assertThat(rows)
                 .allSatisfy(row -> assertThat(licenses.resolve(row[3] + ".txt")).isNotEmptyFile());
         assertThat(licenses.resolve("payara/3RD-PARTY-LICENSE.txt")).isNotEmptyFile();

@@ -15,7 +15,7 @@ class ClientSizeIT {
 
     @Test
     void clientHasFewAndSmallJars() throws IOException {
-        Path target = Path.of("../mq-client/target");
+        Path target = Path.of("../../clients/mq-client/target");
         String classPath = target.resolve("mq-client-" + Shell.VERSION + ".jar")
                 + File.pathSeparator
                 + Files.readString(target.resolve("runtime-classpath.txt"));

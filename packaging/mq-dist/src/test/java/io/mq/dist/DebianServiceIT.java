@@ -70,6 +70,7 @@ class DebianServiceIT {
                         "zsh/vendor-completions/_mq: OK",
                         "mq.fish: OK",
                         "doc/mq/copyright: OK");
+        Manual.assertLinksResolve(root.resolve("usr/share/doc/mq"));
     }
 
     private void configure() throws IOException {

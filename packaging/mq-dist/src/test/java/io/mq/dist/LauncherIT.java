@@ -29,14 +29,14 @@ class LauncherIT {
         shell.define("javac", "echo javac 17.0.1");
         shell.define("mvn", "echo Apache Maven 3.9.0 \"$@\"");
         shell.run("""
-                sources=$CHECKOUT/mq-dist/src
-                mkdir -p mq-dist/src mq-cli/target usr/bin usr/share/mq/lib etc/mq var/lib/mq
+                sources=$CHECKOUT/packaging/mq-dist/src
+                mkdir -p packaging/mq-dist/src clients/mq-cli/target usr/bin usr/share/mq/lib etc/mq var/lib/mq
                 cp "$CHECKOUT/mq" .
-                cp "$sources/launcher.sh" mq-dist/src
+                cp "$sources/launcher.sh" packaging/mq-dist/src
                 cp "$sources/launcher.sh" usr/share/mq/lib
                 cp "$sources/debian/mq" usr/bin
                 cp "$CHECKOUT/server-config/mq.properties" etc/mq
-                touch mq-cli/target/cache # With a file in its place, no class archive is made in the background.
+                touch clients/mq-cli/target/cache # With a file in its place, no class archive is made in the background.
                 """);
     }
 
@@ -112,12 +112,13 @@ class LauncherIT {
                 case $* in *"${FAIL:-never}"*) echo '[ERROR] FooTest.claim'; exit 1 ;; esac
                 echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1.0 s -- in FooTest'
                 echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0'
+                echo '2.0 1.0 4 FooTest' >>"$TEST_COSTS"
                 """);
         shell.define("lint", "[ \"${FAIL:-}\" != lint ] || { echo SC2086; exit 1; }");
         shell.run("""
                 mkdir -p .ci/lint
                 mv bin/lint .ci/lint/run
-                for tool in dirname readlink sed env mkdir touch rm date tee awk grep find tail nice curl openssl; do
+                for tool in dirname readlink sed env mkdir touch rm date tee awk grep find tail nice sort curl openssl; do
                     ln -s "$(command -v $tool)" bin
                 done
                 """);
@@ -127,7 +128,8 @@ class LauncherIT {
     void verifyInstallsMissingBrowserAndRunsFastAndSlowTests() throws IOException {
         prepareTestRun();
 
-        assertThat(shell.run("PATH=$HOME/bin ./mq verify -q")).contains("Passed: 9 tests, 0 skipped");
+        assertThat(shell.run("PATH=$HOME/bin ./mq verify -q"))
+                .contains("Passed: 9 tests, 0 skipped", "4 FooTest", "12  all 3 classes");
         assertThat(Files.readAllLines(home.resolve("maven")))
                 .satisfiesExactlyInAnyOrder(
                         call -> assertThat(call).endsWith("-Pfast verify -q"),
@@ -151,12 +153,12 @@ class LauncherIT {
     @Test
     void slowTierRebuildsOnlyIfBuildIsOutdated() throws IOException {
         prepareTestRun();
-        shell.run("touch -t 202001010000 mq-dist/src mq-dist/src/*");
+        shell.run("touch -t 202001010000 packaging/mq-dist/src packaging/mq-dist/src/*");
 
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("PATH=$HOME/bin ./mq test");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).doesNotContain("Building");
-        shell.run("PATH=$HOME/bin ./mq test -pl mq-core");
+        shell.run("PATH=$HOME/bin ./mq test -pl :mq-core");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("touch -t 201901010000 target/built-tests");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
@@ -179,7 +181,7 @@ class LauncherIT {
     @CsvSource({"lint, SC2086", "spotless:check, format.log"})
     void lintersCanRunInTheFastTierInsteadOfTheSlowTier(String step, String failure) throws IOException {
         prepareTestRun();
-        shell.run("touch -t 202001010000 mq-dist/src mq-dist/src/*");
+        shell.run("touch -t 202001010000 packaging/mq-dist/src packaging/mq-dist/src/*");
         shell.export("LINT_TIER", "fast");
         shell.run("PATH=$HOME/bin ./mq test");
         shell.export("FAIL", step);

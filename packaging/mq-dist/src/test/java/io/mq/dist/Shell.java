@@ -18,7 +18,7 @@ import java.util.Map;
  */
 final class Shell {
     static final String VERSION = System.getProperty("dist.version");
-    static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
+    static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent().getParent();
 
     /** The timeout for commands. It is three times a node's startup time on a heavily loaded machine. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -59,6 +59,23 @@ class BenchCommandTest {
         assertThat(errors.toString()).contains(jar + " is not a file", "specify at least 6");
     }
 
+    @ParameterizedTest
+    @CsvSource({"delivery, 1", "clusters, 1", "start, 1", "guard, 2"})
+    void missingJarIsRefusedUnderEveryNameOfTheOption(String name, int status, @TempDir Path temporary) {
+        for (String option : List.of("--jar", "--beside", "--baseline-jar")) {
+            Path jar = temporary.resolve("missing" + option);
+
+            assertThat(command.execute(name, option, jar.toString())).isEqualTo(status);
+            assertThat(errors.toString()).contains(jar + " is not a file");
+        }
+    }
+
+    @Test
+    void guardNeedsABaseline() {
+        assertThat(command.execute("guard")).isEqualTo(BAD_OPTION);
+        assertThat(errors.toString()).contains("specify one baseline");
+    }
+
     @Test
     void aFileAsDataDirectoryIsRefused(@TempDir Path temporary) throws IOException {
         Path file = Files.createFile(temporary.resolve("file"));

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.system.chaos.ClusterReport;
 import io.mq.system.chaos.ClusterRun;
 import io.mq.system.chaos.fault.FaultKind;
+import io.mq.testkit.cluster.IsolatedJvm;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
 import io.mq.testkit.cluster.Network;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,13 +27,22 @@ class ChaosClusterIT {
     private static final int SHARDS = 1;
     private static final long SEED = Long.getLong("mq.system.seed", 1);
 
-    private static Network network() throws IOException {
-        return NamespaceNetwork.isPossible() ? NamespaceNetwork.open(NODES) : new LoopbackNetwork();
-    }
-
     @Test
     void faultsCauseNoLossReorderingOrReplicaDivergence(@TempDir Path directory) throws Exception {
-        Network network = network();
+        if (NamespaceNetwork.isPossible()) {
+            assertThat(IsolatedJvm.run(ChaosClusterIT.class, List.of(directory.toString())))
+                    .as("exit status; the test's output has the findings")
+                    .isZero();
+        } else {
+            run(directory, new LoopbackNetwork());
+        }
+    }
+
+    public static void main(String[] args) throws Exception {
+        run(Path.of(args[0]), NamespaceNetwork.open(NODES));
+    }
+
+    private static void run(Path directory, Network network) throws Exception {
         List<FaultKind> faults = Stream.of(FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.CUT)
                 .filter(kind -> kind.isPossible(network))
                 .toList();

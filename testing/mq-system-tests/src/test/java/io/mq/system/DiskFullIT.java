@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node whose disk fills up. The tests mount a small file system, so they run only as root. */
 class DiskFullIT {
 
-    private static final int DISK_FULL = 8;
     private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[64 << 10]);
 
     @TempDir
@@ -155,7 +154,7 @@ class DiskFullIT {
     }
 
     @Test
-    void completelyFullDiskLosesNoAcknowledgedMessage() throws Exception {
+    void nodeStartsOnACompletelyFullDiskWithEveryAcknowledgedMessage() throws Exception {
         Path ballast = disk.resolve("ballast");
         Files.write(ballast, new byte[60 << 20]);
         long stored;
@@ -165,29 +164,14 @@ class DiskFullIT {
             stored = publishUntilRefused(client);
             server.kill();
         }
-        assertStartsOrReportsTheFullDisk();
+        fillUpTo(0);
 
-        Files.delete(ballast);
         try (ServerProcess server = ServerProcess.start(options("0"));
                 TestClient client = new TestClient(server.grpcAddress())) {
             assertThat(read(client, stored)).isEqualTo(stored);
-            assertThat(client.publish("t", PAYLOAD).getOffset()).isGreaterThanOrEqualTo(stored);
-        }
-    }
-
-    private void assertStartsOrReportsTheFullDisk() throws IOException, InterruptedException {
-        try (ServerProcess full = ServerProcess.launch(options("0"))) {
-            try {
-                full.awaitReady();
-            } catch (IOException notReady) {
-                assertThat(full.awaitExit(RecordingCall.SOON))
-                        .as(notReady.getMessage())
-                        .contains(DISK_FULL);
-                return;
-            }
-            // The node started despite the full disk. Wait for several checkpoints and retention runs. The node may
-            // exit with DISK_FULL during this time, but must not fail for any other reason.
-            assertThat(full.awaitExit(Duration.ofSeconds(3)).orElse(0)).isIn(0, DISK_FULL);
+            client.calls()
+                    .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
+            await().atMost(RecordingCall.SOON).until(() -> disk.toFile().getUsableSpace() > 100 << 20);
         }
     }
 

@@ -27,10 +27,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +53,12 @@ class EncryptionIT {
      */
     private static final int LARGE_BYTES = 300_000;
 
+    /** The pause between checks that read all files or all metrics. */
+    private static final Duration COSTLY_POLL = Duration.ofSeconds(1);
+
+    /** The number of publishes that failed and were repeated. Each may have stored its message nevertheless. */
+    private final AtomicInteger retries = new AtomicInteger();
+
     @TempDir
     private Path directory;
 
@@ -65,7 +73,7 @@ class EncryptionIT {
      * Publishes a message and returns its payload. The payload, key and header contain the marker text that the tests
      * search for on disk.
      */
-    private static String publish(TestClient client, int number) {
+    private String publish(TestClient client, int number) {
         String text = MARKER + number + (number % 10 == 9 ? "x".repeat(LARGE_BYTES) : "");
         PublishRequest message = PublishRequest.newBuilder()
                 .setTopic("secrets")
@@ -74,21 +82,35 @@ class EncryptionIT {
                 .putHeaders(MARKER, MARKER)
                 .build();
         await().atMost(SOON)
+                .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                .until(() -> client.calls().publish(message).getOffset() >= 0);
+                .until(() -> {
+                    try {
+                        return client.calls().publish(message).getOffset() >= 0;
+                    } catch (StatusRuntimeException e) {
+                        retries.incrementAndGet();
+                        throw e;
+                    }
+                });
         return text;
     }
 
-    /** Returns the payloads of the first messages. */
-    private static List<String> read(TestClient client, int count) {
+    /** Returns the payloads of the first messages, without the duplicates that retries explain. */
+    private List<String> read(TestClient client, int count) {
         Iterator<Message> messages = client.calls()
                 .subscribe(SubscribeRequest.newBuilder()
                         .setTopic("secrets")
                         .setStart(StartPosition.newBuilder().setEarliest(true))
                         .build());
         List<String> read = new ArrayList<>();
+        int duplicates = 0;
         while (read.size() < count) {
-            read.add(messages.next().getPayload().toStringUtf8());
+            String payload = messages.next().getPayload().toStringUtf8();
+            if (duplicates < retries.get() && read.contains(payload)) {
+                duplicates++;
+            } else {
+                read.add(payload);
+            }
         }
         return read;
     }
@@ -182,7 +204,7 @@ class EncryptionIT {
         assertFlippedBitIsReported(options, published.size());
     }
 
-    private static void publishMoreAndReadAll(TestClient client, List<String> published) {
+    private void publishMoreAndReadAll(TestClient client, List<String> published) {
         for (int i = 0; i < 20; i++) {
             published.add(publish(client, published.size()));
         }
@@ -193,7 +215,7 @@ class EncryptionIT {
      * Flips a bit in the last of {@code count} encrypted messages, and asserts that reading it fails. The node must be
      * stopped, and the messages must be in its largest segment.
      */
-    private static void assertFlippedBitIsReported(ServerOptions options, int count) throws Exception {
+    private void assertFlippedBitIsReported(ServerOptions options, int count) throws Exception {
         Path segment;
         try (Stream<Path> all = Files.walk(options.dataDirectory().resolve("shards"))) {
             segment = all.filter(path -> path.toString().endsWith(".log"))
@@ -259,7 +281,9 @@ class EncryptionIT {
             for (ServerProcess server : running) {
                 awaitEncryption(server);
             }
-            soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
+            await().atMost(SOON)
+                    .pollInterval(COSTLY_POLL)
+                    .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .untilAsserted(() -> assertThat(filesWithMarker(directory)).isEmpty());
 
             try (TestClient client = new TestClient(running.get(1).grpcAddress())) {
@@ -318,6 +342,7 @@ class EncryptionIT {
     private static void awaitEncryption(ServerProcess server) {
         try (RestClient rest = new RestClient(server.httpUrl())) {
             await().atMost(SOON)
+                    .pollInterval(COSTLY_POLL)
                     .untilAsserted(() -> assertThat(rest.get("/metrics").body()).contains("mq_encryption_active 1"));
         }
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedServer.class)
 class JavaExamplesIT {
 
-    private static final Path PAGE = Path.of("../docs/how-to/use-the-java-client.md");
+    private static final Path PAGE = Path.of("../../docs/how-to/use-the-java-client.md");
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     /**

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills the server at random moments under load. {@code ./mq chaos} runs more rounds. */
 class KillIT {
 
-    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("mq.system.kill-rounds", 5);
     private static final long SEED = Long.getLong("mq.system.seed", 1);
 
     @Test

@@ -5,10 +5,12 @@ import static io.mq.system.ReleaseCompatibility.assertKept;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.cli.TestShell;
 import io.mq.proto.Message;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
 import io.mq.system.released.ReleaseInspector;
+import io.mq.system.released.StoreAndMessagingChecks;
 import io.mq.testkit.process.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +26,25 @@ class ReleasedIT {
     @TempDir
     private Path work;
 
+    private ReleaseInspector of(String release) {
+        TestShell mq = TestShell.in(work, "");
+        return new ReleaseInspector(ReleaseCompatibility.recordOf(release), work)
+                .withCliHelp(arguments -> mq.run(arguments).ok());
+    }
+
     private ReleaseInspector of020() {
-        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.2.0"), work)
-                .then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
+        return of("0.2.0").then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
     }
 
     private ReleaseInspector of030() {
-        return new ReleaseInspector(ReleaseCompatibility.recordOf("0.3.0"), work)
-                .then(ReleasedIT::assertStoredQueueResumes);
+        return of("0.3.0").then(ReleasedIT::assertStoredQueueResumes);
+    }
+
+    private ReleaseInspector of040() {
+        return of("0.4.0").then(server -> {
+            assertStoredQueueResumes(server);
+            StoreAndMessagingChecks.assertUsableAcrossTheUpgrade(server, 8);
+        });
     }
 
     private static void assertStoredQueueResumes(ServerProcess server) {
@@ -102,5 +115,15 @@ class ReleasedIT {
     @Test
     void clusterNodeKeepsQueuesUsersAndEncryptedDataOfVersion030() throws Exception {
         assertKept("0.3.0", of030().clusterNode());
+    }
+
+    @Test
+    void singleNodeKeepsStoreTransactionsAndSubscriptionsOfVersion040() throws Exception {
+        assertKept("0.4.0", of040().singleNode());
+    }
+
+    @Test
+    void clusterNodeKeepsStoreTransactionsAndSubscriptionsOfVersion040() throws Exception {
+        assertKept("0.4.0", of040().clusterNode());
     }
 }

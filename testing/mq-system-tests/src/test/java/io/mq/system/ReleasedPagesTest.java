@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedPagesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0"})
+    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
     void releasedSettingsAndErrorReasonsAreUnchanged(String release) throws IOException {
-        assertKept(release, ReleaseInspector.pages(Path.of("../docs")));
+        assertKept(release, ReleaseInspector.pages(Path.of("../../docs")));
     }
 }

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RestartIT {
+class RestartIT extends TransactionRecoveryTests {
 
     private static final int MESSAGES = 20_000;
 
@@ -117,7 +118,7 @@ class RestartIT {
     }
 
     @BeforeAll
-    void killAndRestart() throws IOException {
+    void killAndRestart() throws IOException, XAException {
         ServerProcess server = SharedServer.running();
         client = MqClient.forTarget(server.grpcAddress()).build();
         try (TestClient before = new TestClient(server.grpcAddress())) {
@@ -132,11 +133,13 @@ class RestartIT {
             busyProducer = client.producer(ProducerConfig.builder("busy")
                     .deliveryTimeout(DELIVERY_TIMEOUT)
                     .build());
-            joinWithoutCommitting(before);
 
-            sentAroundTheKill.addAll(send(busyProducer, 0, MESSAGES));
-            server.kill();
-            sentAroundTheKill.addAll(send(busyProducer, MESSAGES, 2 * MESSAGES));
+            restartDuringTransactions(() -> {
+                joinWithoutCommitting(before);
+                sentAroundTheKill.addAll(send(busyProducer, 0, MESSAGES));
+                server.kill();
+                sentAroundTheKill.addAll(send(busyProducer, MESSAGES, 2 * MESSAGES));
+            });
         }
         calls = new TestClient(SharedServer.running().grpcAddress());
     }

@@ -8,7 +8,6 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreIT {
 
     private static final Path FORMAT_1 =
-            Path.of("../mq-core/src/test/resources/store-format-1").toAbsolutePath();
+            Path.of("../../broker/mq-core/src/test/resources/store-format-1").toAbsolutePath();
     private static final String KEY = "5a".repeat(32);
 
     @TempDir
@@ -48,7 +47,7 @@ class RestoreIT {
                 .contains("mq secure", "mq server --store-url " + url)
                 .doesNotContain(KEY);
         try (ServerProcess open = ServerProcess.launch(options)) {
-            assertThat(open.awaitExit(Duration.ofMinutes(1))).contains(2);
+            assertThat(open.awaitExit(ClusterServers.SOON)).contains(2);
             assertThat(open.errors()).contains("sign-in is not configured");
         }
 

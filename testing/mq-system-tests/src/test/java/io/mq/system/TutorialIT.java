@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedServer.class)
 class TutorialIT {
 
-    private static final Path PAGE = Path.of("../docs/tutorial/first-steps.md");
-    private static final Path CLI_JAR = Path.of("../mq-cli/target/mq-cli.jar");
+    private static final Path PAGE = Path.of("../../docs/tutorial/first-steps.md");
+    private static final Path CLI_JAR = Path.of("../../clients/mq-cli/target/mq-cli.jar");
     private static final Pattern COMMAND = Pattern.compile("^\\$ (.*)\n((?:[^$`\n].*\n)*)", Pattern.MULTILINE);
     private static final Pattern RUNS_UNTIL_STOPPED = Pattern.compile("\\./mq consume (?!.*--(exit|count)).*");
 

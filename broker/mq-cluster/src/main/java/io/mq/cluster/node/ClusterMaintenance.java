@@ -6,6 +6,7 @@ import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.storage.DataDirectory;
+import io.mq.core.task.BackgroundTask;
 import io.mq.core.tls.LiveCertificates;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -74,6 +75,7 @@ final class ClusterMaintenance {
             Peers peers,
             NodeInfo self,
             Optional<ClusterIdentity> identity,
+            BackgroundTask task,
             LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
@@ -85,8 +87,8 @@ final class ClusterMaintenance {
         this.peers = peers;
         this.self = self;
         this.identity = identity;
-        this.coordinator = new LeaderCoordinator(peers, nanoClock);
-        this.voters = new VoterCoordinator(config.replicationFactor(), peers, nanoClock);
+        this.coordinator = new LeaderCoordinator(peers, task, nanoClock);
+        this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.removal = new RemovalDetector(peers, nanoClock);
     }
 

@@ -15,6 +15,7 @@ import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.NodeMembership;
 import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
@@ -28,6 +29,8 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.DataDirectory;
+import io.mq.core.task.BackgroundTask;
+import io.mq.core.task.BackgroundTasks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -76,6 +79,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private final ScheduledExecutorService ticks =
             Executors.newSingleThreadScheduledExecutor(ClusterThreads.named("mq-cluster"));
     private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
+    private final BackgroundTasks tasks = new BackgroundTasks(System::nanoTime);
+    private final BackgroundTask task = tasks.add("cluster maintenance makes no progress");
     private final ClusterAdministrator administrator = new ClusterAdministrator();
     private final List<ShardReplica> replicas = new ArrayList<>();
 
@@ -222,7 +227,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
             throw e;
         }
         maintenance = new ClusterMaintenance(
-                config, directory, ratis, shardComponents, connected, initialInfo, identity, System::nanoTime);
+                config, directory, ratis, shardComponents, connected, initialInfo, identity, task, System::nanoTime);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -234,8 +239,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 new ShardMembership(ratis, replica),
                 leaderships.get(shard),
                 data,
-                new SnapshotServer(data, System::nanoTime),
-                new SnapshotFetcher(
+                new RaftSnapshotServer(data, System::nanoTime),
+                new RaftSnapshotFetcher(
                         () -> peers,
                         replica.shard(),
                         directory.shard(shard),
@@ -253,8 +258,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public void serving(BrokerStatus serving, Supplier<NodeReport> reporting) {
         status = serving;
         report = reporting;
+        serving.addTasks(tasks);
         serving.addProblemSource(() -> shardComponents.stream()
-                .flatMap(components -> components.checksums().dispute().stream())
+                .flatMap(components -> Stream.of(
+                        components.checksums().dispute(), components.fetcher().problem()))
+                .flatMap(Optional::stream)
                 .toList());
     }
 
@@ -293,9 +301,13 @@ public final class ClusterNode implements NodeMembership, Closeable {
     // --- the maintenance thread ---
 
     private void tick() {
-        if (isClosed) {
-            return;
+        if (!isClosed) {
+            task.attempt("this node's replicas", this::step);
         }
+    }
+
+    /** The task reports only a hanging step. A failed one makes the node unready, because Raft may not be running. */
+    private void step() {
         try {
             maintenance.step(isStorageHealthy());
             shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
@@ -304,12 +316,15 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
     }
 
-    /** Returns whether this node can accept publishes and read all of its stored messages. */
+    /**
+     * Returns whether this node can accept publishes and read its stored messages. Damage that all replicas share does
+     * not count, because no node would then be eligible to lead or to replace a voter.
+     */
     private boolean isStorageHealthy() {
         BrokerStatus current = status;
         return current == null
                 || (!current.isDiskFull()
-                        && current.corruptionCount() == 0
+                        && !current.hasRepairableDamage()
                         && current.encryption().isReadable());
     }
 
@@ -480,6 +495,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
         Map<String, ShardStatus> states = shardStates();
         return states.size() == shardComponents.size()
                 && states.values().stream().allMatch(shard -> present.containsAll(shard.replicas()));
+    }
+
+    @Override
+    public Optional<SegmentCopy.Replicas> replicaSegments() {
+        return Optional.of(
+                new ReplicaSegments(peers, shardComponents, initialInfo.peerId(), config.snapshotBytesPerSecond()));
     }
 
     @Override

@@ -5,6 +5,10 @@ import io.mq.cluster.placement.Nomination;
 import io.mq.cluster.placement.ShardReplicas;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -43,6 +48,7 @@ final class LeaderCoordinator {
     private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
 
     private final Peers peers;
+    private final BackgroundTask task;
     private final LongSupplier nanoClock;
 
     /** The request history by shard name. */
@@ -64,8 +70,9 @@ final class LeaderCoordinator {
         }
     }
 
-    LeaderCoordinator(Peers peers, LongSupplier nanoClock) {
+    LeaderCoordinator(Peers peers, BackgroundTask task, LongSupplier nanoClock) {
         this.peers = peers;
+        this.task = task;
         this.nanoClock = nanoClock;
     }
 
@@ -137,11 +144,10 @@ final class LeaderCoordinator {
                             node.nodeId(),
                             nomination.shard(),
                             nomination.node());
-                    ask(
-                            peers,
-                            node,
-                            new NodeRequest.HandOver(nomination.shard(), nomination.node()),
-                            HANDOVER_INTERVAL);
+                    NodeRequest handOver = new NodeRequest.HandOver(nomination.shard(), nomination.node());
+                    task.start(
+                            "moving the leadership of shard " + nomination.shard(),
+                            () -> request(peers, node, handOver, HANDOVER_INTERVAL));
                 });
     }
 
@@ -177,9 +183,16 @@ final class LeaderCoordinator {
 
     /** Sends a request to a node without waiting. A failure is only logged. */
     static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration timeout) {
-        var unused = peers.ask(node.nodeId(), request.encoded(), timeout).exceptionally(e -> {
+        var unused = request(peers, node, request, timeout);
+    }
+
+    /** Like {@link #ask}, and returns the outcome. Failures are common during restarts, so they count as routine. */
+    static CompletableFuture<byte[]> request(Peers peers, NodeInfo node, NodeRequest request, Duration timeout) {
+        return peers.ask(node.nodeId(), request.encoded(), timeout).exceptionally(e -> {
             LOG.log(Level.INFO, "The request to node {0} failed: {1}", node.nodeId(), e.getMessage());
-            return null;
+            throw BrokerException.of(
+                    Reason.OUTCOME_UNKNOWN,
+                    "the request to node '%s' failed (%s); check its log".formatted(node.nodeId(), Failures.cause(e)));
         });
     }
 }

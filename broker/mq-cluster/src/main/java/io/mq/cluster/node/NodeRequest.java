@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.message.PartitionId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -51,7 +52,7 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Opens a snapshot of a shard for transfer. The response is a {@link SnapshotOffer}. */
+    /** Opens a snapshot of a shard for transfer. The response is a {@link RaftSnapshotOffer}. */
     record OpenSnapshot(String shard) implements NodeRequest {
 
         @Override
@@ -199,6 +200,22 @@ sealed interface NodeRequest {
         }
     }
 
+    /**
+     * Reads from a local segment file, for a repair. The response is empty at the end of the file, and if there is no
+     * such segment. Versions before 0.5.0 respond with an error.
+     */
+    record ReadSegment(String shard, PartitionId log, long baseOffset, int position) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(17);
+            out.writeUTF(shard);
+            out.writeInt(log.topicId());
+            out.writeInt(log.partition());
+            out.writeLong(baseOffset);
+            out.writeInt(position);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -226,6 +243,8 @@ sealed interface NodeRequest {
             case 14 -> new AskChecksums(in.readUTF());
             case 15 -> new AskClients();
             case 16 -> new DisconnectClient(in.readUTF());
+            case 17 ->
+                new ReadSegment(in.readUTF(), new PartitionId(in.readInt(), in.readInt()), in.readLong(), in.readInt());
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

@@ -74,6 +74,8 @@ final class NodeRequestHandler {
             return components(open.shard()).snapshotServer().serve().encoded();
         } else if (request instanceof NodeRequest.ReadSnapshot read) {
             return components(read.shard()).snapshotServer().read(read);
+        } else if (request instanceof NodeRequest.ReadSegment read) {
+            return ReplicaSegments.answer(components(read.shard()), read);
         } else if (request instanceof NodeRequest.CloseSnapshot close) {
             components(close.shard()).snapshotServer().release(close.snapshot());
         } else if (request instanceof NodeRequest.Join join) {

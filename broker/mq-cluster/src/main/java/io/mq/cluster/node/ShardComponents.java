@@ -21,8 +21,8 @@ record ShardComponents(
         ShardMembership membership,
         KnownLeadership leadership,
         ShardData data,
-        SnapshotServer snapshotServer,
-        SnapshotFetcher fetcher,
+        RaftSnapshotServer snapshotServer,
+        RaftSnapshotFetcher fetcher,
         ChecksumMonitor checksums) {
 
     String shard() {

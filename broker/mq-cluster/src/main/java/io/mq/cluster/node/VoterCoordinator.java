@@ -4,6 +4,7 @@ import io.mq.cluster.placement.ShardVoters;
 import io.mq.cluster.placement.VoterChange;
 import io.mq.cluster.placement.VoterPlacement;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -42,6 +43,7 @@ final class VoterCoordinator {
 
     private final int replicationFactor;
     private final Peers peers;
+    private final BackgroundTask task;
     private final LongSupplier nanoClock;
 
     /** When each unreachable replica was first found to be unreachable, by peer id. */
@@ -49,9 +51,10 @@ final class VoterCoordinator {
 
     private long askedNanos;
 
-    VoterCoordinator(int replicationFactor, Peers peers, LongSupplier nanoClock) {
+    VoterCoordinator(int replicationFactor, Peers peers, BackgroundTask task, LongSupplier nanoClock) {
         this.replicationFactor = replicationFactor;
         this.peers = peers;
+        this.task = task;
         this.nanoClock = nanoClock;
         this.askedNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
     }
@@ -118,6 +121,8 @@ final class VoterCoordinator {
                 change.promoted().orElse("none"),
                 change.demoted().orElse("none"));
         NodeRequest request = new NodeRequest.ChangeVoters(change.shard(), change.promoted(), change.demoted());
-        LeaderCoordinator.ask(peers, leader, request, INTERVAL);
+        task.start(
+                "changing the voters of shard " + change.shard(),
+                () -> LeaderCoordinator.request(peers, leader, request, INTERVAL));
     }
 }

@@ -3,7 +3,6 @@ package io.mq.cluster.ratis;
 import io.mq.core.command.CommandType;
 import io.mq.core.journal.Proposal;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,16 +12,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public record AdministrationRoute(ProposalRoute route) implements ProposalRoute {
 
-    private static final Set<CommandType> FORWARDED_TYPES = Set.of(
-            CommandType.BARRIER,
-            CommandType.PUT_ACCESS_ENTRY,
-            CommandType.DELETE_ACCESS_ENTRY,
-            CommandType.DELETE_TOPIC,
-            CommandType.USE_MASTER_KEY);
-
     @Override
     public boolean forwards(Proposal proposal) {
-        return proposal.hasOnly(FORWARDED_TYPES);
+        return proposal.hasOnly(CommandType.Proposer.ANY_NODE);
     }
 
     @Override

@@ -22,7 +22,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Stores the contents of Raft log entries that are too large for the Ratis segment files. Each such entry has its own
  * file, and the Raft log holds only a placeholder of a few bytes. This saves memory: Ratis 3.2.2 allocates for each log
- * a buffer that fits the largest entry, and needs several times an entry's size to read it back (docs/decisions/0017).
+ * a buffer that fits the largest entry, and needs several times an entry's size to read it back
+ * (docs/decisions/raft-payloads.md).
  *
  * <p>A file is fsynced before its placeholder is appended, and deleted after the placeholder is purged.
  *

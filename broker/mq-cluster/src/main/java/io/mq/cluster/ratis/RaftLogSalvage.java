@@ -44,7 +44,7 @@ public final class RaftLogSalvage {
         this.visitor = visitor;
     }
 
-    /** Implements {@link io.mq.core.broker.recover.Readers.RaftLogs#read}. */
+    /** Implements {@link io.mq.core.recover.Readers.RaftLogs#read}. */
     public static Optional<String> read(
             ShardDirectory shard, Optional<UUID> cluster, LogPosition checkpoint, JournalSalvage.Visitor visitor)
             throws IOException {

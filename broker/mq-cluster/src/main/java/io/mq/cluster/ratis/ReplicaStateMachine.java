@@ -73,7 +73,7 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     private final ReplicaContext context;
     private final CheckpointPosition checkpoint;
-    private final SnapshotInstallation installation = new SnapshotInstallation();
+    private final RaftSnapshotInstallation installation = new RaftSnapshotInstallation();
     private final AppendSequencer appends = new AppendSequencer(this::onAppendFailure);
 
     /** Whether Ratis has opened the log. */
@@ -429,7 +429,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         return TermIndex.valueOf(position.term(), position.index());
     }
 
-    SnapshotInstallation installation() {
+    RaftSnapshotInstallation installation() {
         return installation;
     }
 

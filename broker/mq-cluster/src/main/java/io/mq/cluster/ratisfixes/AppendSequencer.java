@@ -30,7 +30,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
 /**
  * Orders the requests that one follower's Raft log receives. Ratis 3.2.2 validates and accepts an append, but writes it
  * later on the common pool. Until that write, Ratis validates other requests against a log that is about to change.
- * This class therefore enforces these rules (docs/decisions/0013):
+ * This class therefore enforces these rules (docs/decisions/ratis-workarounds.md):
  *
  * <ul>
  *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to

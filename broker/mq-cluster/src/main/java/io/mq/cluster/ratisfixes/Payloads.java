@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Converts a Raft log entry between its network form and its stored form. On the network, the entry contains its
  * payload, which is the proposed bytes. On disk, a replica may store a big payload in a separate file. The entry in the
- * Ratis segment file then holds only padding (called ballast in docs/decisions/0031).
+ * Ratis segment file then holds only padding (docs/decisions/raft-payloads.md).
  */
 public final class Payloads {
 

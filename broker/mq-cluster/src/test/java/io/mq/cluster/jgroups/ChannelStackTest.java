@@ -134,7 +134,7 @@ class ChannelStackTest {
 
     @Test
     void customStackIsUsedWithPlaceholdersReplaced(@TempDir Path directory) throws Exception {
-        String shipped = Files.readString(Path.of("../server-config/jgroups/mq-tcp.xml"));
+        String shipped = Files.readString(Path.of("../../server-config/jgroups/mq-tcp.xml"));
         Path changed =
                 Files.writeString(directory.resolve("stack.xml"), shipped.replace("timeout=\"4s\"", "timeout=\"9s\""));
         ClusterConfig config = withStack(changed, Optional.empty());

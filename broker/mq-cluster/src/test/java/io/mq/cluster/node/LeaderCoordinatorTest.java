@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.task.BackgroundTasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,7 +26,8 @@ class LeaderCoordinatorTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final List<String> asked = new ArrayList<>();
-    private final LeaderCoordinator coordinator = new LeaderCoordinator(new Answering(), clock::get);
+    private final LeaderCoordinator coordinator =
+            new LeaderCoordinator(new Answering(), new BackgroundTasks(clock::get).add("stuck"), clock::get);
 
     /** A stub that reports no reachable nodes, and throws on any request. */
     static class NoPeers implements Peers {

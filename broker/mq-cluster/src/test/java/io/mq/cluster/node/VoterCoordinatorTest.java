@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.task.BackgroundTask;
+import io.mq.core.task.BackgroundTasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -23,7 +25,9 @@ class VoterCoordinatorTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final List<String> asked = new ArrayList<>();
-    private final VoterCoordinator coordinator = new VoterCoordinator(3, new Asked(), clock::get);
+    private final BackgroundTask task = new BackgroundTasks(clock::get).add("stuck");
+    private final VoterCoordinator coordinator = new VoterCoordinator(3, new Asked(), task, clock::get);
+    private CompletableFuture<byte[]> answer = CompletableFuture.completedFuture(new byte[0]);
 
     private final class Asked extends LeaderCoordinatorTest.NoPeers {
 
@@ -31,7 +35,7 @@ class VoterCoordinatorTest {
         public CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {
             try {
                 asked.add(nodeId + " " + NodeRequest.decode(request));
-                return CompletableFuture.completedFuture(new byte[0]);
+                return answer;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -125,5 +129,16 @@ class VoterCoordinatorTest {
                 NodeInfos.of("n4").withDraining(true));
         coordinator.step("n1", present, shard(Set.of("n1.1", "n2.1"), Set.of("n4.1")));
         assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void changeThatFailsForAMinuteIsAProblem() {
+        answer = CompletableFuture.failedFuture(new IOException("refused"));
+        for (int seconds = 0; seconds <= 60; seconds += 5) {
+            assertThat(task.problem()).isEmpty();
+            coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n4.1")));
+            pass(Duration.ofSeconds(5));
+        }
+        assertThat(task.problem().orElseThrow()).contains("voters of shard 0", "node 'n2'", "refused");
     }
 }

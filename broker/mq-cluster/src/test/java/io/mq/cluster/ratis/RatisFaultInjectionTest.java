@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RatisFaultInjectionTest {
 
     /** The number of seeds to run. Together, the first ten seeds cover every kind of step. */
-    private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 10);
+    private static final int SEEDS = Integer.getInteger("mq.fire.seeds", 100);
 
     private static final long FIRST = Long.getLong("mq.fire.first", 1);
 
@@ -39,6 +41,7 @@ class RatisFaultInjectionTest {
     private Path directory;
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // Takes several minutes on a busy machine.
     void acknowledgedCommandsSurviveFaultsAndReplicasAgree() throws Exception {
         Long single = Long.getLong("mq.fire.seed");
         LongStream seeds = single == null ? LongStream.range(FIRST, FIRST + SEEDS) : LongStream.of(single);

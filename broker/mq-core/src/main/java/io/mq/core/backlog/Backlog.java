@@ -1,18 +1,18 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.CopyMessagesCommand;
-import io.mq.core.command.CopyMessagesCommand.Purpose;
-import io.mq.core.command.CopyMessagesCommand.Source;
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.RedriveCommand;
-import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.TransactionParts.Ack;
-import io.mq.core.command.TransactionParts.AckPart;
+import io.mq.core.command.queue.CopyMessagesCommand;
+import io.mq.core.command.queue.CopyMessagesCommand.Purpose;
+import io.mq.core.command.queue.CopyMessagesCommand.Source;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.transaction.TransactionParts.Ack;
+import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
@@ -100,7 +100,7 @@ public final class Backlog {
         this.slots = slots;
         this.order = new KeyOrder(slots);
         this.job = new RedriveJob(slots);
-        this.transitions = new Transitions(slots, order, circuitBreaker, history, job);
+        this.transitions = new Transitions(id.partition(), slots, order, circuitBreaker, history, job);
     }
 
     public static Backlog beginning(QueueId id, long offset) {
@@ -115,28 +115,47 @@ public final class Backlog {
 
     // --- commands ---
 
+    /** Sets the shard's feature level, which determines the rules for the following commands. */
+    public void useLevel(int level) {
+        transitions.level = level;
+    }
+
     public synchronized List<List<Granted>> lease(LeaseCommand command) {
-        admit(command.admission());
+        admit(command.admission(), command.now());
         transitions.advanceTime(command.now(), command.retries());
         return command.demands().stream()
                 .map(demand -> transitions.grant(demand, command))
                 .toList();
     }
 
-    private void admit(Admission admission) {
+    private void admit(Admission admission, long now) {
         if (admission.from() > next) {
             // Ignore these messages, because a seek has rewound the queue since they were read from the log. Adding
             // them would skip the offsets from next up to admission.from().
             return;
         }
+        boolean isReread =
+                admission.from() < next && UnreadableRanges.tryRemove(slots, admission.from(), admission.to());
+        long position = isReread ? admission.from() : next;
         for (Arrival arrival : admission.arrivals()) {
-            if (arrival.offset() >= next) {
-                advanceTo(arrival.offset(), DeliveryState.FILTERED);
-                Slot slot = new Slot(next++, arrival.key(), arrival.appendedAt(), arrival.bytes());
+            if (arrival.end() <= position) {
+                continue;
+            }
+            history.add(position, arrival.offset(), DeliveryState.FILTERED);
+            if (arrival.isUnreadable()) {
+                // Another command may have added the start of the range.
+                long from = Math.max(position, arrival.offset());
+                UnreadableRanges.add(slots, Arrival.unreadable(from, arrival.end(), arrival.appendedAt()), now);
+            } else {
+                Slot slot = new Slot(arrival.offset(), arrival.key(), arrival.appendedAt(), arrival.bytes());
+                // Selectors have passed a reread offset, and look again only at messages that were parked.
+                slot.status = isReread ? Status.PARKED : Status.BLOCKED;
                 order.add(slot, attributesOf(arrival));
             }
+            position = arrival.end();
         }
-        advanceTo(admission.to(), DeliveryState.FILTERED);
+        history.add(position, admission.to(), DeliveryState.FILTERED);
+        next = Math.max(next, Math.max(position, admission.to()));
     }
 
     private static MessageAttributes attributesOf(Arrival arrival) {
@@ -181,7 +200,7 @@ public final class Backlog {
 
     private boolean fits(Source source, Purpose purpose) {
         Slot slot = slots.find(source.offset());
-        if (slot == null) {
+        if (slot == null || slot.isRange()) {
             return false;
         }
         boolean isContent = slot.content(id.partition()).equals(source.content());
@@ -231,6 +250,7 @@ public final class Backlog {
      * that are still unsettled are skipped. Earlier dead messages stay in the backlog.
      */
     public synchronized void seek(long offset) {
+        UnreadableRanges.splitAt(slots, offset);
         slots.all()
                 .filter(slot -> slot.offset >= offset || !slot.status.isDead())
                 .toList()
@@ -336,7 +356,8 @@ public final class Backlog {
                 || switch (slot.status) {
                     case READY -> slot.attempts > 0;
                     case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
-                    case LEASED, DELAYED, PARKED, DEAD_LETTER_PENDING, PREPARED -> true;
+                    case PARKED -> !slot.isRange();
+                    case LEASED, DELAYED, DEAD_LETTER_PENDING, PREPARED -> true;
                     case DEAD_LETTERED -> false;
                 };
     }
@@ -346,6 +367,9 @@ public final class Backlog {
      * side log or the dead-letter partition.
      */
     public synchronized void truncated(PartitionId log, long start) {
+        if (log.equals(id.partition())) {
+            UnreadableRanges.splitAt(slots, start);
+        }
         slots.all()
                 .filter(slot -> isDroppedByTruncation(slot, log, start))
                 .toList()
@@ -411,8 +435,9 @@ public final class Backlog {
         return new Lookahead(this, slots, order, admission);
     }
 
+    /** Returns the message at an offset, or the unreadable range that contains it. */
     public synchronized Optional<Item> find(long offset) {
-        return Optional.ofNullable(slots.find(offset)).map(this::itemOf);
+        return Optional.ofNullable(slots.covering(offset)).map(this::itemOf);
     }
 
     /** Predicts the state of a message that is not in the backlog yet: ready, or blocked by one that is. */
@@ -430,11 +455,25 @@ public final class Backlog {
                 Optional.empty(),
                 behind,
                 new Place(id.partition(), arrival.offset()),
-                attributesOf(arrival));
+                attributesOf(arrival),
+                arrival.isUnreadable() ? OptionalLong.of(arrival.end()) : OptionalLong.empty());
     }
 
     public synchronized List<Item> list(Status status, long fromOffset, int max) {
         return slots.from(status, fromOffset).limit(max).map(this::itemOf).toList();
+    }
+
+    /** Returns the messages and ranges that are parked as damaged and end after {@code fromOffset}. */
+    public synchronized List<Item> damaged(long fromOffset, int max) {
+        if (!slots.mayHaveDamaged()) {
+            return List.of();
+        }
+        Slot first = slots.covering(fromOffset);
+        return slots.from(Status.PARKED, first == null ? fromOffset : first.offset)
+                .filter(slot -> slot.attributes().isDamaged())
+                .limit(max)
+                .map(this::itemOf)
+                .toList();
     }
 
     public synchronized List<Item> leasedUnder(Predicate<Lease> which) {
@@ -458,7 +497,8 @@ public final class Backlog {
                 Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
                 slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
                 content,
-                slot.attributes());
+                slot.attributes(),
+                slot.isRange() ? OptionalLong.of(slot.end()) : OptionalLong.empty());
     }
 
     /**
@@ -475,6 +515,11 @@ public final class Backlog {
 
     public synchronized int count(Status status) {
         return slots.count(status);
+    }
+
+    /** Like {@link #count}, but counts each message of an unreadable range. */
+    public synchronized long countMessages(Status status) {
+        return slots.countMessages(status);
     }
 
     /** Returns the total number of messages that have left the queue in the given state. */

@@ -23,13 +23,14 @@ public final class BacklogPurge {
     }
 
     public Loss lossBySkip(long before) {
-        return backlog.withLock(() -> Loss.of(skipped(before)).plus(Loss.ofUnread(backlog.next(), before)));
+        return backlog.withLock(() -> Loss.of(skipped(before), before).plus(Loss.ofUnread(backlog.next(), before)));
     }
 
     /** Skips the unsettled messages before an offset, and returns their number. */
     public long skip(long before) {
         synchronized (backlog) {
             long count = lossBySkip(before).unread();
+            UnreadableRanges.splitAt(slots, before);
             drop(skipped(before), before, DeliveryState.SKIPPED);
             return count;
         }
@@ -38,14 +39,17 @@ public final class BacklogPurge {
     /** @param log the queue's own partition, or its dead-letter partition */
     public Loss lossByTrim(PartitionId log, long before) {
         return backlog.withLock(() -> log.equals(backlog.id().partition())
-                ? Loss.of(trimmed(before)).plus(Loss.ofUnread(backlog.next(), before))
-                : Loss.of(slots.from(Status.DEAD_LETTERED, 0)
-                        .filter(slot -> backlog.isDroppedByTruncation(slot, log, before))));
+                ? Loss.of(trimmed(before), before).plus(Loss.ofUnread(backlog.next(), before))
+                : Loss.of(
+                        slots.from(Status.DEAD_LETTERED, 0)
+                                .filter(slot -> backlog.isDroppedByTruncation(slot, log, before)),
+                        Long.MAX_VALUE));
     }
 
     /** Drops everything that needs the records of the queue's own partition before an offset. */
     public void trim(long before) {
         synchronized (backlog) {
+            UnreadableRanges.splitAt(slots, before);
             drop(trimmed(before), before, DeliveryState.REMOVED);
             // A message that was edited and then dead-lettered stays, but must not hold its original in the partition.
             below(before)

@@ -1,6 +1,6 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.message.Place;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param lease the current lease. An expired lease stays here, so that a late ack can still be accepted.
  * @param behind the offset of the message that blocks this message
  * @param content the location of the message's record
+ * @param rangeEnd the exclusive end, if this item stands for a range of messages that the queue could not read
  */
 public record Item(
         long offset,
@@ -23,4 +24,25 @@ public record Item(
         Optional<Lease> lease,
         OptionalLong behind,
         Place content,
-        MessageAttributes attributes) {}
+        MessageAttributes attributes,
+        OptionalLong rangeEnd) {
+    /**
+     * The reason stored when the broker parks a damaged message. Other nodes, and this node after a restart, recognize
+     * damaged messages by this text.
+     */
+    public static final String DAMAGED_REASON = "damaged on disk";
+
+    public boolean isParkedAsDamaged() {
+        return status == Status.PARKED && attributes.isDamaged();
+    }
+
+    /** Returns the offset after this message or range. */
+    public long end() {
+        return rangeEnd.orElse(offset + 1);
+    }
+
+    /** Returns the number of messages that this item stands for. */
+    public long count() {
+        return end() - offset;
+    }
+}

@@ -1,7 +1,7 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.message.Place;
 import java.util.List;
 import java.util.NavigableMap;
@@ -38,7 +38,7 @@ public final class Lookahead {
         this.revivals = order.revived().end();
         this.seeks = backlog.seeks();
         for (Arrival each : admission.arrivals()) {
-            if (each.offset() >= next && each.offset() < end) {
+            if (each.offset() >= next && each.offset() < end && !each.isUnreadable()) {
                 arrivals.put(each.offset(), new Slot(each.offset(), each.key(), each.appendedAt(), each.bytes()));
             }
         }

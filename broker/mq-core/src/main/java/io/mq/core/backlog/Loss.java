@@ -17,16 +17,18 @@ public record Loss(long unread, long leased, long delayed, long parked, long dea
         return new Loss(Math.max(0, toExclusive - fromInclusive), 0, 0, 0, 0);
     }
 
-    static Loss of(Stream<Slot> slots) {
-        return slots.map(slot -> of(slot.status)).reduce(NONE, Loss::plus);
+    /** @param before the offset at which an unreadable range stops counting */
+    static Loss of(Stream<Slot> slots, long before) {
+        return slots.map(slot -> of(slot, before)).reduce(NONE, Loss::plus);
     }
 
-    private static Loss of(Status status) {
-        return switch (status) {
+    private static Loss of(Slot slot, long before) {
+        long count = Math.min(slot.span(), before - slot.offset);
+        return switch (slot.status) {
             case READY, BLOCKED -> new Loss(1, 0, 0, 0, 0);
             case LEASED, PREPARED -> new Loss(1, 1, 0, 0, 0);
             case DELAYED -> new Loss(1, 0, 1, 0, 0);
-            case PARKED -> new Loss(1, 0, 0, 1, 0);
+            case PARKED -> new Loss(count, 0, 0, count, 0);
             case DEAD_LETTER_PENDING, DEAD_LETTERED -> new Loss(0, 0, 0, 0, 1);
         };
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The optional attributes of a queued message. Most messages have none.
  *
  * @param reason the last failure reason that a consumer gave
- * @param copy where to read the content if not from the source topic, for example after an edit or a redrive
+ * @param copy the location of content that must survive retention, for example after an edit or a redrive
  * @param original the location of the content before the first edit; empty if the message was not edited, or if that
  *     content was trimmed, or deleted with the dead-letter topic
  * @param isSelected whether the message is waiting to be redriven
@@ -94,6 +94,10 @@ public record MessageAttributes(
     MessageAttributes redriven() {
         return new MessageAttributes(
                 Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, original, false);
+    }
+
+    boolean isDamaged() {
+        return cause.isEmpty() && reason.equals(Item.DAMAGED_REASON);
     }
 
     boolean isEmpty() {

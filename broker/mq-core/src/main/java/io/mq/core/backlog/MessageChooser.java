@@ -1,7 +1,7 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand.Choice;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.LeaseCommand.Choice;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.mq.core.backlog;
 
 import io.mq.core.backlog.RedriveProgress.State;
-import io.mq.core.command.RedriveCommand;
+import io.mq.core.command.queue.RedriveCommand;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.util.List;
@@ -73,11 +73,15 @@ final class RedriveJob {
         state = selected == 0 ? state : next;
     }
 
+    private static boolean isSelectable(Slot slot) {
+        return slot.status.isParkedOrDead() && !slot.isSelected() && !slot.isRange();
+    }
+
     private void select(RedriveCommand command) {
         Stream<Slot> named = command.offsets()
                 .map(offsets -> offsets.stream().map(slots::find).filter(Objects::nonNull))
                 .orElseGet(slots::all);
-        named.filter(slot -> slot.status.isParkedOrDead() && !slot.isSelected()).forEach(slot -> {
+        named.filter(RedriveJob::isSelectable).forEach(slot -> {
             floor = selected++ == 0 ? slot.offset : Math.min(floor, slot.offset);
             slots.setAttributes(slot, slot.attributes().selected(true));
         });
@@ -110,7 +114,7 @@ final class RedriveJob {
                 + (int) offsets.get().stream()
                         .distinct()
                         .map(slots::find)
-                        .filter(slot -> slot != null && slot.status.isParkedOrDead() && !slot.isSelected())
+                        .filter(slot -> slot != null && isSelectable(slot))
                         .count();
     }
 

@@ -1,6 +1,6 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
@@ -35,6 +35,8 @@ final class Slot {
     final long offset;
     final long key;
     final long appendedAt;
+
+    /** The size of the record. For one of the {@link UnreadableRanges}, the negated number of its messages. */
     int bytes;
 
     /** The number of failed delivery attempts. */
@@ -62,6 +64,19 @@ final class Slot {
         this.key = key;
         this.appendedAt = appendedAt;
         this.bytes = bytes;
+    }
+
+    boolean isRange() {
+        return bytes < 0;
+    }
+
+    /** Returns the number of messages that this slot stands for. */
+    int span() {
+        return Math.max(1, -bytes);
+    }
+
+    long end() {
+        return offset + span();
     }
 
     MessageAttributes attributes() {

@@ -59,7 +59,11 @@ final class Slots {
     private int slotsWithAttributes;
     private long attributesBytes;
     private int deadWithKey;
+    private int damaged;
     private long reasonChars;
+
+    /** The messages in {@link UnreadableRanges} beyond the first of each, which have no slots. */
+    private long withoutSlot;
 
     private static final class Page {
         final SlotList slots = new SlotList();
@@ -85,6 +89,7 @@ final class Slots {
 
     void add(Slot slot, MessageAttributes attributes) {
         size++;
+        withoutSlot += slot.span() - 1;
         replaceAttributes(slot, attributes);
         Page page = pageOf(slot.offset);
         if (page == null) {
@@ -100,6 +105,7 @@ final class Slots {
         page.slots.delete(slot);
         count(page, slot, -1);
         size--;
+        withoutSlot -= slot.span() - 1;
         replaceAttributes(slot, MessageAttributes.NONE);
         hold(slot, null);
         if (page.slots.isEmpty()) {
@@ -127,12 +133,14 @@ final class Slots {
         if (!attributes.isEmpty()) {
             slot.compactAttributes = CompactAttributes.of(attributes, sharedOf(attributes)::acquire);
             slotsWithAttributes++;
+            damaged += attributes.isDamaged() ? 1 : 0;
             attributesBytes += slot.compactAttributes.heapBytes();
             reasonChars += attributes.reason().length();
         }
         if (before != null) {
             sharedOf(before.common).release(before.common);
             slotsWithAttributes--;
+            damaged -= before.common.isDamaged() ? 1 : 0;
             attributesBytes -= before.heapBytes();
             reasonChars -= before.common.reason().length();
         }
@@ -189,6 +197,21 @@ final class Slots {
         }
         int index = page.slots.ceilingIndex(offset);
         return index < page.slots.size() && page.slots.get(index).offset == offset ? page.slots.get(index) : null;
+    }
+
+    /** Returns the slot at an offset or the range that contains it, or null if there is neither. */
+    Slot covering(long offset) {
+        if (withoutSlot == 0) {
+            return find(offset);
+        }
+        for (Page page :
+                pages.headMap(offset / PAGE_OFFSETS, true).descendingMap().values()) {
+            int index = page.slots.ceilingIndex(offset + 1) - 1;
+            if (index >= 0) {
+                return offset < page.slots.get(index).end() ? page.slots.get(index) : null;
+            }
+        }
+        return null;
     }
 
     /** Returns the first slot with the given status, or null if there is none. */
@@ -258,8 +281,16 @@ final class Slots {
         return due;
     }
 
+    boolean mayHaveDamaged() {
+        return damaged > 0;
+    }
+
     boolean isEmpty() {
         return size == 0;
+    }
+
+    long countMessages(Status status) {
+        return count(status) + (status == Status.PARKED ? withoutSlot : 0);
     }
 
     int count(Status status) {

@@ -1,12 +1,14 @@
 package io.mq.core.backlog;
 
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
-import io.mq.core.command.TransactionParts.Ack;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +23,24 @@ final class Transitions {
      */
     private static final int REASON_CHARS_MAX = 1 << 20;
 
+    private final PartitionId partition;
     private final Slots slots;
     private final KeyOrder order;
     private final CircuitBreaker circuitBreaker;
     private final History history;
     private final RedriveJob job;
 
-    Transitions(Slots slots, KeyOrder order, CircuitBreaker circuitBreaker, History history, RedriveJob job) {
+    /** The shard's feature level. Commands from before a rule changed must replay under the old rule. */
+    int level = FeatureLevels.NEWEST;
+
+    Transitions(
+            PartitionId partition,
+            Slots slots,
+            KeyOrder order,
+            CircuitBreaker circuitBreaker,
+            History history,
+            RedriveJob job) {
+        this.partition = partition;
         this.slots = slots;
         this.order = order;
         this.circuitBreaker = circuitBreaker;
@@ -99,7 +112,7 @@ final class Transitions {
             case ACK -> isNewest;
             case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
             case COMMIT -> slot.hold != null;
-            case FREE -> slot.status == Status.PARKED || slot.status == Status.DELAYED;
+            case FREE -> (slot.status == Status.PARKED && !slot.isRange()) || slot.status == Status.DELAYED;
             case SKIP -> slot.status != Status.LEASED;
             case DISCARD_DEAD -> slot.status.isDead();
             case DISCARD_PARKED -> slot.status == Status.PARKED;
@@ -129,7 +142,7 @@ final class Transitions {
             case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), settlement.reason());
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
-            case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : release(slot);
+            case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : free(slot);
             case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
@@ -188,6 +201,8 @@ final class Transitions {
         // If the message will be retried, store its failure reason only while the stored reasons use less than an
         // eighth of the limit. The rest is reserved for permanent failures, whose reasons matter more.
         boolean reasonFits = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
+        // Without its reason, a damaged message would stay parked after the repair.
+        reasonFits |= level >= FeatureLevels.RELEASE_0_5 && reason.equals(Item.DAMAGED_REASON);
         slots.setAttributes(slot, slot.attributes().failed(cause, reasonFits ? reason : ""));
         return status.deliveryState();
     }
@@ -199,18 +214,37 @@ final class Transitions {
         return slot.status.deliveryState();
     }
 
+    private DeliveryState free(Slot slot) {
+        if (level >= FeatureLevels.RELEASE_0_5 && slot.attributes().isDamaged()) {
+            slots.setAttributes(slot, slot.attributes().failed(Optional.empty(), ""));
+        }
+        protectFromRetention(slot);
+        return release(slot);
+    }
+
+    /**
+     * A ready message without attempts looks as if it was never delivered, so retention would delete it. Retention
+     * always preserves a message's copy, so the record is declared to be that copy.
+     */
+    private void protectFromRetention(Slot slot) {
+        if (level >= FeatureLevels.RELEASE_0_5 && slot.attempts == 0) {
+            slots.setAttributes(slot, slot.attributes().contentAt(slot.content(partition)));
+        }
+    }
+
     /** Returns a dead or parked message to the queue and resets its attempts. */
     DeliveryState requeue(Slot slot) {
         release(slot);
         slot.attempts = 0;
         slots.setAttributes(slot, slot.attributes().redriven());
+        protectFromRetention(slot);
         return slot.status.deliveryState();
     }
 
     DeliveryState end(Slot slot, DeliveryState end) {
         job.drop(slot);
         order.remove(slot);
-        history.add(slot.offset, slot.offset + 1, end);
+        history.add(slot.offset, slot.end(), end);
         return end;
     }
 }

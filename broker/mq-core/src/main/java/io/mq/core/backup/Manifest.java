@@ -30,11 +30,18 @@ public record Manifest(SnapshotSummary summary, List<ShardFiles> shards) {
      */
     public record Segment(String path, long endOffset, List<StoredObject> parts) {
 
-        /** Marks a file that was already corrupt on the node. It is saved unchanged to preserve its intact batches. */
+        /** Marks a file that was already corrupt or missing on the node. What remained of it is saved unchanged. */
         public static final long DAMAGED = -1;
 
         public boolean isDamaged() {
             return endOffset == DAMAGED;
+        }
+
+        Segment with(StoredObject part, long newEndOffset) {
+            return new Segment(
+                    path,
+                    newEndOffset,
+                    Stream.concat(parts.stream(), Stream.of(part)).toList());
         }
 
         public long bytes() {

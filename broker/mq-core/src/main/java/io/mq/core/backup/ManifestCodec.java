@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,11 +99,7 @@ final class ManifestCodec {
     /** @throws IllegalArgumentException if the manifest is damaged, or its format is too new */
     static Manifest decode(byte[] bytes) {
         SnapshotSummary summary = decodeSummary(bytes);
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        String body = text.substring(0, text.lastIndexOf("\nend ") + 1);
-        if (!text.substring(body.length()).equals(lastLine(body))) {
-            throw new IllegalArgumentException("its checksum does not match");
-        }
+        String body = findBody(bytes).orElseThrow(() -> new IllegalArgumentException("its checksum does not match"));
         List<Manifest.ShardFiles> shards = new ArrayList<>();
         try {
             body.lines().skip(1).forEach(line -> decodeLine(line.split(" "), shards));
@@ -110,6 +107,13 @@ final class ManifestCodec {
             throw new IllegalArgumentException("a line is incomplete or out of order", e);
         }
         return new Manifest(summary, shards);
+    }
+
+    /** Returns all lines but the last, or empty if the checksum does not match. */
+    static Optional<String> findBody(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return Optional.of(text.substring(0, text.lastIndexOf("\nend ") + 1))
+                .filter(body -> text.substring(body.length()).equals(lastLine(body)));
     }
 
     private static void decodeLine(String[] fields, List<Manifest.ShardFiles> shards) {

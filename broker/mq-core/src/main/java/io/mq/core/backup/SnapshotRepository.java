@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -50,7 +51,7 @@ public final class SnapshotRepository {
         Queue<String> unreadable = new ConcurrentLinkedQueue<>();
         Transfers.forEach(ids(), id -> {
             try {
-                found.add(decode(id, ManifestCodec.SUMMARY_BYTES_MAX, ManifestCodec::decodeSummary));
+                found.add(decode(MANIFESTS + id, ManifestCodec.SUMMARY_BYTES_MAX, ManifestCodec::decodeSummary));
             } catch (CorruptObjectException e) {
                 unreadable.add(e.getMessage());
             } catch (NoSuchObjectException e) {
@@ -71,7 +72,7 @@ public final class SnapshotRepository {
         return ids().stream().filter(id -> id.history().equals(history)).toList();
     }
 
-    private List<SnapshotId> ids() throws IOException {
+    List<SnapshotId> ids() throws IOException {
         List<SnapshotId> ids = new ArrayList<>();
         store.list(
                 MANIFESTS,
@@ -88,14 +89,37 @@ public final class SnapshotRepository {
      * @throws CorruptObjectException if the manifest is damaged or too new
      */
     public Manifest read(SnapshotId id) throws IOException {
-        return decode(id, Integer.MAX_VALUE, ManifestCodec::decode);
+        return decode(key(id), Integer.MAX_VALUE, ManifestCodec::decode);
     }
 
-    private <T> T decode(SnapshotId id, int bytesMax, Function<byte[], T> decoder) throws IOException {
-        try (InputStream in = store.get(MANIFESTS + id)) {
+    /** Returns empty if the manifest is missing, damaged or too new. */
+    Optional<Manifest> find(SnapshotId id) throws IOException {
+        return findAt(key(id));
+    }
+
+    boolean hasValidChecksum(SnapshotId id) throws IOException {
+        return decode(key(id), Integer.MAX_VALUE, ManifestCodec::findBody).isPresent();
+    }
+
+    /** Like {@link #find}, for a committed snapshot that may not be published yet. */
+    Optional<Manifest> findCommitted(SnapshotId id, long epoch) throws IOException {
+        Optional<Manifest> staged = findAt(id.history().key(STAGED + epoch));
+        return staged.isPresent() ? staged : find(id);
+    }
+
+    private Optional<Manifest> findAt(String key) throws IOException {
+        try {
+            return Optional.of(decode(key, Integer.MAX_VALUE, ManifestCodec::decode));
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            return Optional.empty();
+        }
+    }
+
+    private <T> T decode(String key, int bytesMax, Function<byte[], T> decoder) throws IOException {
+        try (InputStream in = store.get(key)) {
             return decoder.apply(in.readNBytes(bytesMax));
         } catch (IllegalArgumentException e) {
-            throw new CorruptObjectException(store, MANIFESTS + id, e.getMessage());
+            throw new CorruptObjectException(store, key, e.getMessage());
         }
     }
 
@@ -115,7 +139,7 @@ public final class SnapshotRepository {
         store.delete(staged);
     }
 
-    void delete(SnapshotId id) throws IOException {
-        store.delete(MANIFESTS + id);
+    static String key(SnapshotId id) {
+        return MANIFESTS + id;
     }
 }

@@ -1,216 +1,201 @@
 package io.mq.core.backup;
 
 import io.mq.core.checkpoint.OutgoingSnapshot;
-import io.mq.core.checkpoint.SnapshotPiece;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DiskFile;
-import io.mq.core.file.DiskFileInput;
 import io.mq.core.file.NumberedFile;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
-import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.storage.SegmentRange;
-import io.mq.core.storage.ShardDirectory;
-import java.io.FilterInputStream;
+import io.mq.core.storage.LogState;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
+import java.util.stream.Collectors;
 
-/** Uploads the files of one snapshot, except for the bytes that the store already has. */
+/**
+ * Uploads the files of one snapshot, except for the bytes that the store already has. Every retained offset ends up in
+ * a sound segment, in a tiered one, in a declared gap, or in a segment that is marked as damaged.
+ */
 public final class SnapshotUploader {
 
-    /** A growing segment is uploaded whole again once it has this many parts, which bounds the number of objects. */
-    static final int PARTS_MAX = 16;
-
-    private final ObjectStore store;
+    private final ObjectUploads uploads;
     private final SnapshotId id;
+    private final boolean isFull;
     private final Progress progress;
 
-    /** The sizes of the objects that may be reused, including those of an interrupted attempt at this snapshot. */
-    private final Map<String, Long> existing;
+    /** The usable segments of the previous snapshot, by their log's directory. */
+    private final Map<String, List<Manifest.Segment>> previous = new HashMap<>();
 
-    /** The segments of the previous snapshot, by path. */
-    private final Map<String, Manifest.Segment> previous = new HashMap<>();
-
-    private final AtomicLong addedBytes = new AtomicLong();
-
-    /** The content of one shard. */
-    public record Source(OutgoingSnapshot files, List<StoredObject> tiered) {}
+    private final Queue<CorruptFileException> localDamage = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param isFull whether to upload everything, which replaces objects that were damaged in the store
-     * @param damaged the objects that must not be reused, although the store may list them
+     * What to save of one log.
+     *
+     * @param tiered the tiered segments to which the snapshot refers
+     * @param elsewhere the end offsets of those segments and of the gaps, by start offset
      */
+    private record Plan(
+            OutgoingSnapshot.Log log,
+            List<TieredSegment> tiered,
+            NavigableMap<Long, Long> elsewhere,
+            Collection<SegmentBackup> segments) {}
+
+    /** @param isFull whether to upload everything, which replaces objects that were damaged in the store */
     public SnapshotUploader(
-            ObjectStore store, StoreEpoch epoch, boolean isFull, Set<StoredObject> damaged, Progress progress)
+            SnapshotRepository repository, StoreEpoch epoch, ObjectUploads uploads, boolean isFull, Progress progress)
             throws IOException {
-        this.store = store;
+        this.uploads = uploads;
         this.id = epoch.next();
+        this.isFull = isFull;
         this.progress = progress;
-        this.existing = isFull ? new HashMap<>() : id.history().list(store, "backup/");
-        damaged.forEach(object -> existing.remove(object.name()));
-        if (!isFull && epoch.last().isPresent()) {
-            loadPrevious(epoch.last().get());
+        if (epoch.last().isPresent()) {
+            loadPrevious(repository, epoch.last().get());
         }
     }
 
-    private void loadPrevious(SnapshotId last) throws IOException {
+    private void loadPrevious(SnapshotRepository repository, SnapshotId last) throws IOException {
         try {
-            new SnapshotRepository(store)
+            previous.putAll(repository
                     .read(last)
                     .segments()
-                    .filter(segment ->
-                            !segment.isDamaged() && segment.parts().stream().allMatch(this::exists))
-                    .forEach(segment -> previous.put(segment.path(), segment));
+                    .map(segment -> SegmentBackup.soundStart(segment, uploads::exists))
+                    .filter(segment -> !segment.parts().isEmpty())
+                    .collect(Collectors.groupingBy(segment ->
+                            segment.path().substring(0, segment.path().lastIndexOf('/')))));
         } catch (CorruptObjectException e) {
             progress.problem(e.getMessage() + "; everything was uploaded again");
         }
     }
 
-    private boolean exists(StoredObject object) {
-        return existing.getOrDefault(object.name(), -1L) == object.bytes();
-    }
-
-    /** Uploads the segments and images of all shards. The caller must store the returned manifest. */
-    public Manifest upload(List<Source> sources, Instant time, String version, int topics) throws IOException {
-        for (Source source : sources) {
-            progress.expect(source.files().image().bytes());
-            source.files()
-                    .untieredSegments()
-                    .forEach(piece -> progress.expect(piece.bytes()
-                            - reusable(piece).map(Manifest.Segment::bytes).orElse(0L)));
+    /**
+     * Uploads the segments and images of all shards. The caller must store the returned manifest.
+     *
+     * @param lost the tiered segments whose objects are unusable. Their local copies are saved instead.
+     */
+    public Manifest upload(
+            List<OutgoingSnapshot> sources, Set<TieredSegment> lost, Instant time, String version, int topics)
+            throws IOException {
+        List<List<Plan>> plans = new ArrayList<>();
+        for (OutgoingSnapshot source : sources) {
+            progress.expect(source.image().bytes());
+            plans.add(source.logs().stream().map(log -> plan(log, lost)).toList());
         }
         List<Manifest.ShardFiles> shards = new ArrayList<>();
-        for (Source source : sources) {
-            Map<String, Manifest.Segment> segments = new ConcurrentSkipListMap<>();
-            Transfers.forEach(
-                    source.files().untieredSegments(),
-                    piece -> segments.put(piece.name(), uploadSegment(source.files(), piece)));
-            try (DiskFile file = source.files().open(source.files().image())) {
-                StoredObject image = putUnverified("images/" + shards.size(), file, file.size());
-                shards.add(new Manifest.ShardFiles(image, List.copyOf(segments.values()), source.tiered()));
-            }
-            reportGaps(segments.values());
+        for (int shard = 0; shard < sources.size(); shard++) {
+            shards.add(uploadShard(shard, sources.get(shard), plans.get(shard)));
         }
+        localDamage.forEach(damage -> progress.problem("a segment is damaged on this node: " + damage.finding()));
         long bytes = shards.stream()
                 .flatMap(Manifest.ShardFiles::objects)
                 .mapToLong(StoredObject::bytes)
                 .sum();
         return new Manifest(
-                new SnapshotSummary(id, time, version, shards.size(), topics, bytes, addedBytes.get()), shards);
+                new SnapshotSummary(id, time, version, shards.size(), topics, bytes, uploads.bytes()), shards);
     }
 
-    private void reportGaps(Collection<Manifest.Segment> sorted) {
-        Map<Path, Long> ends = new HashMap<>();
-        for (Manifest.Segment segment : sorted) {
-            Path path = Path.of(segment.path());
-            Long end = ends.put(path.getParent(), segment.endOffset());
-            if (end != null && end != Manifest.Segment.DAMAGED && end < NumberedFile.numberOf(path)) {
-                progress.problem("offsets %d to %d of %s are missing on this node, and so from the snapshot"
-                        .formatted(end, NumberedFile.numberOf(path) - 1, path.getParent()));
+    /** Returns the damage that the upload has found in this node's files. */
+    public List<CorruptFileException> localDamage() {
+        return List.copyOf(localDamage);
+    }
+
+    private Plan plan(OutgoingSnapshot.Log log, Set<TieredSegment> lost) {
+        Map<Long, Manifest.Segment> saved = new TreeMap<>();
+        log.files().forEach((base, piece) -> saved.put(base, SegmentBackup.empty(piece.name())));
+        for (Manifest.Segment segment : previous.getOrDefault(log.directory(), List.of())) {
+            if (saved.containsKey(baseOf(segment))
+                    || (segment.bytes() > 0 && segment.endOffset() > log.state().start())) {
+                saved.put(baseOf(segment), segment);
             }
+        }
+        List<TieredSegment> tiered = log.tiered().stream()
+                .filter(segment -> !lost.contains(segment) || !log.files().containsKey(segment.baseOffset()))
+                .toList();
+        NavigableMap<Long, Long> elsewhere = new TreeMap<>(log.gaps());
+        for (TieredSegment segment : tiered) {
+            elsewhere.merge(segment.baseOffset(), segment.endOffset(), Math::max);
+            saved.remove(segment.baseOffset());
+        }
+        List<SegmentBackup> segments = new ArrayList<>();
+        saved.forEach((base, segment) -> segments.add(
+                new SegmentBackup(segment, Optional.ofNullable(log.files().get(base)), isFull, uploads)));
+        segments.forEach(segment -> progress.expect(segment.expectedBytes()));
+        return new Plan(log, tiered, elsewhere, segments);
+    }
+
+    private Manifest.ShardFiles uploadShard(int shard, OutgoingSnapshot source, List<Plan> plans) throws IOException {
+        NavigableMap<String, Manifest.Segment> segments = new ConcurrentSkipListMap<>();
+        Transfers.forEach(plans.stream().flatMap(plan -> plan.segments.stream()).toList(), backup -> {
+            Manifest.Segment segment = backup.save(source, progress, localDamage::add);
+            if (!segment.parts().isEmpty()) {
+                segments.put(segment.path(), segment);
+            }
+        });
+        for (Plan plan : plans) {
+            markMissingOffsets(plan, segments.subMap(path(plan, 0), path(plan, Long.MAX_VALUE)));
+        }
+        List<StoredObject> tiered = plans.stream()
+                .flatMap(plan -> plan.tiered.stream())
+                .map(segment -> new StoredObject(segment.objectName(), segment.bytes(), segment.crc()))
+                .sorted(Comparator.comparing(StoredObject::name))
+                .toList();
+        try (DiskFile file = source.open(source.image())) {
+            StoredObject image = uploads.putUnverified("images/" + shard, file, 0, file.size());
+            return new Manifest.ShardFiles(image, List.copyOf(segments.values()), tiered);
         }
     }
 
-    private Optional<Manifest.Segment> reusable(SnapshotPiece piece) {
-        return Optional.ofNullable(previous.get(piece.name()))
-                .filter(saved -> saved.bytes() == piece.bytes()
-                        || (saved.bytes() < piece.bytes() && saved.parts().size() < PARTS_MAX));
-    }
-
-    private Manifest.Segment uploadSegment(OutgoingSnapshot files, SnapshotPiece piece) throws IOException {
-        Optional<Manifest.Segment> saved = reusable(piece);
-        if (saved.isPresent() && saved.get().bytes() == piece.bytes()) {
-            return saved.get();
+    /**
+     * Adds a damaged segment wherever offsets are missing. A restored node needs the file to start, and the mark makes
+     * pruning keep the older snapshots that have those offsets.
+     */
+    private void markMissingOffsets(Plan plan, Map<String, Manifest.Segment> segments) throws IOException {
+        LogState state = plan.log.state();
+        NavigableMap<Long, Long> ends = new TreeMap<>(plan.elsewhere);
+        segments.values().forEach(segment -> ends.merge(baseOf(segment), segment.endOffset(), Math::max));
+        ends.putIfAbsent(state.activeBase(), state.activeBase());
+        long next = state.start();
+        boolean isMarked = false;
+        for (Map.Entry<Long, Long> range :
+                ends.headMap(state.activeBase(), true).entrySet()) {
+            if (next < range.getKey() && !isMarked) {
+                markMissing(path(plan, next), range.getKey(), segments);
+            }
+            isMarked = range.getValue() == Manifest.Segment.DAMAGED;
+            next = Math.max(next, range.getValue());
         }
-        long baseOffset = NumberedFile.numberOf(Path.of(piece.name()));
-        try (DiskFile file = files.open(piece)) {
-            if (saved.isPresent()) {
-                try {
-                    return extend(saved.get(), file, piece);
-                } catch (CorruptFileException e) {
-                    // The next batch is not where the saved parts end. This is normal if the file has since been
-                    // encrypted, which makes every batch longer.
-                    progress.expect(saved.get().bytes());
-                }
-            }
-            try {
-                return extend(new Manifest.Segment(piece.name(), baseOffset, List.of()), file, piece);
-            } catch (CorruptFileException e) {
-                // Failing here would let one corrupt batch prevent every backup until retention deletes it.
-                progress.problem("a segment that is damaged on this node was saved as it is: " + e.getMessage());
-                StoredObject whole =
-                        putUnverified(stem(piece, baseOffset, "damaged"), file, Math.min(file.size(), piece.bytes()));
-                return new Manifest.Segment(piece.name(), Manifest.Segment.DAMAGED, List.of(whole));
-            }
+        if (state.activeBytes() > 0 && ends.get(state.activeBase()) < state.end() && !isMarked) {
+            markMissing(path(plan, state.activeBase()), state.end(), segments);
         }
     }
 
-    /** Verifies and uploads the batches that follow the saved parts. */
-    private Manifest.Segment extend(Manifest.Segment saved, DiskFile file, SnapshotPiece piece) throws IOException {
-        SegmentRange range = SegmentRange.scan(
-                Path.of(piece.name()),
-                file,
-                Math.toIntExact(saved.bytes()),
-                Math.toIntExact(piece.bytes()),
-                saved.endOffset());
-        List<StoredObject> parts = new ArrayList<>(saved.parts());
-        parts.add(put(
-                stem(piece, range.firstOffset(), Long.toString(range.endOffset())),
-                file,
-                range.position(),
-                range.bytes(),
-                range.crc()));
-        return new Manifest.Segment(piece.name(), range.endOffset(), parts);
+    private void markMissing(String path, long endOffset, Map<String, Manifest.Segment> segments) throws IOException {
+        Manifest.Segment start = segments.getOrDefault(path, SegmentBackup.empty(path));
+        segments.put(path, SegmentBackup.markIncomplete(start, uploads));
+        localDamage.add(new CorruptFileException(
+                Path.of(path),
+                start.bytes(),
+                "offsets %d to %d are missing".formatted(start.endOffset(), endOffset - 1)));
     }
 
-    private static String stem(SnapshotPiece piece, long firstOffset, String end) {
-        Path path = Path.of(piece.name());
-        return "backup/" + ShardDirectory.topicIdOf(path.getName(0)).orElseThrow() + "/" + path.getName(1) + "/"
-                + firstOffset + "-" + end;
+    private static String path(Plan plan, long baseOffset) {
+        return plan.log.directory() + "/" + NumberedFile.name(baseOffset, ".log");
     }
 
-    private StoredObject putUnverified(String stem, DiskFile file, long bytes) throws IOException {
-        CRC32C crc = new CRC32C();
-        new CheckedInputStream(new DiskFileInput(file, 0, bytes), crc).transferTo(OutputStream.nullOutputStream());
-        return put(stem, file, 0, bytes, (int) crc.getValue());
-    }
-
-    private StoredObject put(String stem, DiskFile file, long position, long bytes, int crc) throws IOException {
-        StoredObject object = StoredObject.named(stem + "-" + id.number(), bytes, crc);
-        addedBytes.addAndGet(bytes);
-        if (exists(object)) {
-            progress.expect(-bytes);
-        } else {
-            store.put(
-                    id.history().key(object.name()),
-                    bytes,
-                    () -> reporting(new DiskFileInput(file, position, position + bytes)));
-        }
-        return object;
-    }
-
-    private InputStream reporting(InputStream content) {
-        return new FilterInputStream(content) {
-            @Override
-            public int read(byte[] bytes, int from, int length) throws IOException {
-                int count = super.read(bytes, from, length);
-                progress.advance(Math.max(0, count));
-                return count;
-            }
-        };
+    private static long baseOf(Manifest.Segment segment) {
+        return NumberedFile.numberOf(Path.of(segment.path()));
     }
 }

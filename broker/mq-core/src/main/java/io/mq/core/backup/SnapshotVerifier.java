@@ -8,6 +8,7 @@ import io.mq.core.objectstore.StoredObject;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Checks that a store has all objects of a snapshot. Needs no encryption keys. */
@@ -28,21 +29,29 @@ public final class SnapshotVerifier {
         }
         progress.expect(manifest.summary().bytes());
         Map<StoredObject, String> problems = newProblems();
-        Transfers.forEach(manifest.objects().toList(), object -> {
-            try {
-                object.download(store, history, (bytes, position) -> progress.advance(bytes.remaining()));
-            } catch (NoSuchObjectException | CorruptObjectException e) {
-                problems.put(object, e.getMessage());
-            }
-        });
+        Transfers.forEach(
+                manifest.objects().toList(),
+                object -> findDamage(store, history, object, progress).ifPresent(text -> problems.put(object, text)));
         return problems;
+    }
+
+    /** Downloads an object, and describes its damage. */
+    public static Optional<String> findDamage(
+            ObjectStore store, History history, StoredObject object, Progress progress) throws IOException {
+        try {
+            object.download(store, history, (bytes, position) -> progress.advance(bytes.remaining()));
+            return Optional.empty();
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     private static Map<StoredObject, String> newProblems() {
         return new ConcurrentSkipListMap<>(Comparator.comparing(StoredObject::name));
     }
 
-    static Map<StoredObject, String> verifySizes(ObjectStore store, Manifest manifest, Map<String, Long> sizes) {
+    private static Map<StoredObject, String> verifySizes(
+            ObjectStore store, Manifest manifest, Map<String, Long> sizes) {
         Map<StoredObject, String> problems = newProblems();
         manifest.objects().forEach(object -> {
             String key = manifest.id().history().key(object.name());

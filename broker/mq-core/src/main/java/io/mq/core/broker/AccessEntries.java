@@ -3,10 +3,10 @@ package io.mq.core.broker;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.broker.shard.Shard;
-import io.mq.core.command.DeleteAccessEntryCommand;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PutAccessEntryCommand;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -19,13 +19,15 @@ import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.PartitionAssigner;
 import io.mq.core.broker.group.StallDetector;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
-import io.mq.core.broker.metrics.CorruptionReports;
 import io.mq.core.broker.metrics.CountingListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.Publisher;
+import io.mq.core.broker.repair.CorruptionReports;
+import io.mq.core.broker.repair.SegmentCopy;
+import io.mq.core.broker.repair.SegmentRepairer;
 import io.mq.core.broker.shard.Barriers;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
@@ -57,11 +59,11 @@ import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FairExecutor;
 import io.mq.core.delivery.LagScanner;
-import io.mq.core.delivery.SliceDecryptor;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.DiskFullException;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.memory.MemoryBudget;
@@ -72,14 +74,16 @@ import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.StateMemory;
+import io.mq.core.read.SliceDecryptor;
 import io.mq.core.search.Searches;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.StateListener;
 import io.mq.core.state.StateView;
+import io.mq.core.state.part.StateListener;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.ReserveFile;
 import io.mq.core.storage.Scrubber;
 import io.mq.core.storage.ShardDirectory;
+import io.mq.core.task.BackgroundTask;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -105,7 +109,6 @@ final class BrokerAssembly {
     private final MemoryBudget memory;
     private final RecoveryMemory recoveryMemory;
     private final TrafficCounters counters = new TrafficCounters();
-    private final CorruptionReports corruptionReports = new CorruptionReports();
 
     /** The checkpoint stores opened so far. They are closed if startup fails. */
     private final List<CheckpointStore> stores = new ArrayList<>();
@@ -117,6 +120,7 @@ final class BrokerAssembly {
     private MetadataMemory metadata;
 
     private TransactionMemory transactionMemory;
+    private CorruptionReports corruptionReports;
 
     /** Null until all shards have been recovered. */
     private Tiering tiering;
@@ -180,6 +184,10 @@ final class BrokerAssembly {
     }
 
     private static StartupException asStartupException(Exception e, BrokerConfig config) {
+        if (e instanceof DiskFullException) {
+            return new StartupException(
+                    StartupFailure.DISK_FULL, e.getMessage() + "; free some space and start again", e);
+        }
         return e instanceof StartupException startup
                 ? startup
                 : new StartupException(
@@ -197,12 +205,12 @@ final class BrokerAssembly {
     }
 
     private Broker assemble(CheckpointStore.Opener opener) throws IOException {
+        DisposableFiles.releaseIfLow(directory, config).ifPresent(message -> LOG.log(Level.WARNING, message));
         if (membership.isPresent()) {
             membership.get().setMasterKeyIds(keyring.masterKeyIds());
             membership.get().identify(directory);
         }
         requireAllShards();
-        reserve.releaseForRecovery();
         List<StateChangeRelay> relays = new ArrayList<>();
         for (int shard = 0; shard < shardCount(); shard++) {
             StateChangeRelay relay = new StateChangeRelay(shard == 0, counters, keyring, threads.maintenance());
@@ -219,14 +227,16 @@ final class BrokerAssembly {
                     data.journal(), data.state(), memory.account(Share.JOURNAL), metadata, transactionMemory);
             opened.add(new Shard(shard, data, journal, leadership(shard), new Barriers(data.journal())));
         }
-        Shards shards = new Shards(opened, membership.isPresent());
+        Shards shards = new Shards(opened, membership.isPresent(), platform.nanoClock());
+        corruptionReports = new CorruptionReports(shards);
         isStoreUnused = () -> shards.catalog().state().store().lastSnapshot().isEmpty()
                 && shards.state().logs().stream().allMatch(log -> log.tier().count() == 0);
         Tiering.Config tierConfig = new Tiering.Config(
                 directory.tierCache(),
                 config.tierCacheBytes(),
                 config.freeBytesMin(),
-                keyring.masterKeyId().isPresent());
+                keyring,
+                config.snapshots().cleanupInterval());
         tiering = Tiering.open(tierConfig, shards, platform, objectStore);
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
@@ -306,6 +316,18 @@ final class BrokerAssembly {
                 dataPlatform.threads());
     }
 
+    private SegmentRepairer repairer(Shards shards, DiskSpace diskSpace) {
+        return new SegmentRepairer(
+                shards,
+                corruptionReports,
+                keyring,
+                objectStore,
+                // The other half of the minimum is left for the journal and checkpoints.
+                () -> diskSpace.usableBytes() - config.freeBytesMin() / 2,
+                platform.nanoClock(),
+                threads.repair());
+    }
+
     private DeliveryContext deliveryContext(StateView state) {
         return new DeliveryContext(
                 new FairExecutor(threads.delivery()),
@@ -327,8 +349,7 @@ final class BrokerAssembly {
             GroupStarter starter,
             ConsumerAdmission admission)
             throws IOException {
-        DiskSpace.checkMinimum(config.freeBytesMin(), config.data().journal().fileBytes())
-                .ifPresent(warning -> LOG.log(Level.WARNING, warning));
+        reserve.recovered();
         DiskSpace diskSpace = new DiskSpace(directory, config.freeBytesMin(), shards::isAnyStalled);
         diskSpace.refresh();
         TopicPropagator propagator = new TopicPropagator(shards);
@@ -372,8 +393,17 @@ final class BrokerAssembly {
         Publisher publisher = new Publisher(topics, shards, appender, config.limits());
         GroupLimiter limiter = new GroupLimiter(shards, subscriptions, config.limits(), sequencer);
         GroupConfigurer configurer = new GroupConfigurer(shards, limiter, subscriptions, starter, platform.clock());
+        SegmentRepairer repairer = repairer(shards, diskSpace);
         Queues queues = new Queues(
-                new QueueShards(shards, topics, publisher, appender, admission, starter, configurer),
+                new QueueShards(
+                        shards,
+                        topics,
+                        publisher,
+                        appender,
+                        admission,
+                        starter,
+                        configurer,
+                        List.of(repairer, tiering)),
                 shards.state(),
                 delivery,
                 threads.search(),
@@ -383,9 +413,8 @@ final class BrokerAssembly {
                 platform.random());
         topics.beforeDeletion(queues.maintenance()::prepareDeletion);
         LagScanner scanner = new LagScanner(shards.state(), delivery, threads.search());
-        BrokerMaintenance.repeat(threads.sampler(), "scan for filtered messages", LagScanner.INTERVAL, () -> {
-            var unused = scanner.advance();
-        });
+        BackgroundTask scan = shards.tasks().add("the lag of groups is not updated");
+        scan.repeat(threads.sampler(), LagScanner.INTERVAL, () -> scan.start("filtered messages", scanner::advance));
         StallDetector stalls = new StallDetector(
                 shards, queues.dispatchers(), scanner, config.stallWarning(), platform.clock(), platform.nanoClock());
         Groups groups = new Groups(
@@ -410,13 +439,17 @@ final class BrokerAssembly {
                 transactionMemory,
                 delivery::execute,
                 platform);
-        Snapshots snapshots = new Snapshots(config.snapshots(), objectStore, shards, platform, Version.current());
+        Snapshots snapshots = new Snapshots(
+                config.snapshots(), tiering.store(), shards, platform, Version.current(), corruptionReports::found);
         relays.forEach(relay -> relay.connect(shards.state(), subscriptions, queues.dispatchers()));
         if (membership.isPresent()) {
             membership.get().opened(shards.all().stream().map(Shard::data).toList());
         }
         admission.watchLeadership(subscriptions);
-        Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()), corruptionReports::found);
+        Scrubber scrubber = new Scrubber(() -> List.copyOf(shards.state().logs()));
+        Optional<SegmentCopy.Replicas> replicas = membership.flatMap(NodeMembership::replicaSegments);
+        tiering.store().ifPresent(store -> replicas.ifPresent(store.repair()::useReplicas));
+        repairer.start(replicas);
 
         if (membership.isEmpty()) {
             encryption.enableAtStartup(levels);
@@ -446,8 +479,11 @@ final class BrokerAssembly {
                 delivery::execute,
                 platform);
         connections.startOn(threads.maintenance());
-        BrokerMaintenance.repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
+        shards.tasks().repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
             for (Shard shard : shards.all()) {
+                if (diskSpace.isFull()) {
+                    reserve.awaitingDeletion(shard.state().logs().expiredBytes());
+                }
                 if (shard.state().logs().takeTrimmed()) {
                     // Only a checkpoint deletes the trimmed segments.
                     reserve.topicTrimmed();
@@ -458,7 +494,7 @@ final class BrokerAssembly {
                 shards.all().forEach(shard -> shard.data().checkpointer().requestCheckpoint());
             }
         });
-        BrokerMaintenance.repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
+        shards.tasks().repeat(threads.maintenance(), "measurement of metadata", Duration.ofSeconds(1), () -> {
             metadata.measure();
             transactionMemory.measure();
             if (metadata.isNearlyFull()) {
@@ -482,9 +518,8 @@ final class BrokerAssembly {
                 platform.nanoClock());
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
         tiering.start(threads.maintenance(), diskSpace, corruptionReports::found);
-        status.addProblemSource(tiering::problems);
-        BrokerMaintenance.repeat(
-                threads.maintenance(), "recovery of transactions", Duration.ofSeconds(1), transactions::step);
+        shards.tasks()
+                .repeat(threads.maintenance(), "recovery of transactions", Duration.ofSeconds(1), transactions::step);
         status.addProblemSource(
                 () -> transactions.monitor().unfinished().problem().stream().toList());
         ClusterOperations cluster = membership
@@ -510,8 +545,8 @@ final class BrokerAssembly {
                         threads.search(),
                         threads.tail(),
                         config.tierCacheBytes()),
-                startSampler(status.nodeId(), gauges),
-                startClients(status.nodeId(), cluster),
+                startSampler(shards, status.nodeId(), gauges),
+                startClients(shards, status.nodeId(), cluster),
                 groups,
                 new Consumers(
                         shards,
@@ -536,17 +571,16 @@ final class BrokerAssembly {
                 membership);
     }
 
-    private Clients startClients(String nodeId, ClusterOperations cluster) {
+    private Clients startClients(Shards shards, String nodeId, ClusterOperations cluster) {
         ClientRegistry local = new ClientRegistry(
                 nodeId, memory.account(Share.CONNECTIONS).limit(), platform.clock(), platform.nanoClock());
-        BrokerMaintenance.repeat(
-                threads.sampler(), "sampling of clients", ClientRegistry.SAMPLE_INTERVAL, local::sample);
+        shards.tasks().repeat(threads.sampler(), "sampling of clients", ClientRegistry.SAMPLE_INTERVAL, local::sample);
         return new Clients(local, membership.map(node -> node.shareClients(local)), cluster, threads.search());
     }
 
-    private Sampler startSampler(String nodeId, Gauges gauges) {
+    private Sampler startSampler(Shards shards, String nodeId, Gauges gauges) {
         Sampler sampler = new Sampler(nodeId, gauges, threads.sampler(), platform.clock(), platform.nanoClock());
-        BrokerMaintenance.repeat(threads.sampler(), "metrics sampling", Timeline.STEP, sampler::step);
+        shards.tasks().repeat(threads.sampler(), "metrics sampling", Timeline.STEP, sampler::step);
         return sampler;
     }
 }

@@ -3,22 +3,23 @@ package io.mq.core.broker;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.encryption.EncryptionStatus;
 import io.mq.core.broker.maintenance.RetentionHold;
-import io.mq.core.broker.metrics.CorruptionReports;
 import io.mq.core.broker.metrics.TrafficCounters;
+import io.mq.core.broker.repair.CorruptionReports;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.RecoverySummary;
-import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.cluster.NodeResources;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.storage.Scrubber;
+import io.mq.core.task.BackgroundTasks;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,9 +41,6 @@ public final class BrokerStatus {
 
     /** The health check reports a problem if the last checkpoint is older than this many checkpoint intervals. */
     private static final int LATE_CHECKPOINTS = 10;
-
-    private static final String DAMAGED_REPLICA =
-            "the other nodes have copies of the damaged data: start this node with an empty data directory, and it fetches everything from them";
 
     private final BrokerConfig config;
     private final DataDirectory directory;
@@ -124,10 +122,8 @@ public final class BrokerStatus {
         }
         checkpointProblem(problems);
         problems.addAll(queues.problems());
+        problems.addAll(shards.tasks().problems());
         corruptionReports.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
-        if (corruptionCount() > 0 && membership.isPresent()) {
-            problems.add(DAMAGED_REPLICA);
-        }
         EncryptionStatus encryption = encryption();
         problems.addAll(encryption.problems());
         List<String> clusterProblems = membership.map(NodeMembership::problems).orElse(List.of());
@@ -147,6 +143,11 @@ public final class BrokerStatus {
         problemSources.add(source);
     }
 
+    /** Reports background tasks from outside the broker like its own. */
+    public void addTasks(BackgroundTasks tasks) {
+        shards.tasks().addAll(tasks);
+    }
+
     /**
      * Adds a warning for the operator about a condition that may become a problem. Warnings do not affect the health
      * check.
@@ -162,12 +163,6 @@ public final class BrokerStatus {
     }
 
     private void checkpointProblem(List<String> problems) {
-        for (Shard shard : shards.all()) {
-            shard.data()
-                    .checkpointer()
-                    .lastFailure()
-                    .ifPresent(e -> problems.add("checkpoints fail: " + e.getMessage()));
-        }
         Duration late = config.maintenance().checkpointInterval().multipliedBy(LATE_CHECKPOINTS);
         if (checkpointAge().compareTo(late) > 0) {
             problems.add(
@@ -264,14 +259,34 @@ public final class BrokerStatus {
         return new Delivery(subscriptions(), Math.round(counters.deliveredPerSecond()));
     }
 
-    /** Returns the number of distinct corrupt locations found in stored data since startup. */
+    /** Returns the number of segments that have been repaired since startup. */
+    public long repairedSegments() {
+        return corruptionReports.repaired();
+    }
+
+    /** Returns the number of segments with damage that has been neither repaired nor deleted. */
     public int corruptionCount() {
         return corruptionReports.reports().size();
+    }
+
+    /** Returns whether this node cannot read messages that another node may be able to read. */
+    public boolean hasRepairableDamage() {
+        return corruptionReports.hasRepairableDamage();
     }
 
     /** Returns the number of complete passes that the scrubber has made over the stored data since startup. */
     public long scrubPasses() {
         return scrubber.passes();
+    }
+
+    /** Returns the number of deletions that this node has decided for a reason since startup. */
+    public long deletions(DeletionReason reason) {
+        return shards.deletions().count(reason);
+    }
+
+    /** Returns the number of background tasks that keep failing or hang. */
+    public int failingTasks() {
+        return shards.tasks().problems().size();
     }
 
     public EncryptionStatus encryption() {

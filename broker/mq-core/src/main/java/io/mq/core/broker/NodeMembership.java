@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
@@ -14,6 +15,7 @@ import io.mq.core.storage.DataDirectory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -71,6 +73,11 @@ public interface NodeMembership {
 
     /** Lets other nodes reach this node's client connections, and returns the access to theirs. Called once. */
     ClientPeers shareClients(ClientRegistry local);
+
+    /** Returns the access to the segments of the other replicas, or empty if there is none. */
+    default Optional<SegmentCopy.Replicas> replicaSegments() {
+        return Optional.empty();
+    }
 
     /** Returns this node's view of which node leads the given shard. */
     Leadership leadership(int shard);

@@ -1,7 +1,6 @@
 package io.mq.core.broker;
 
 import io.mq.core.broker.metrics.BrokerListener;
-import io.mq.core.broker.offline.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
@@ -20,6 +19,7 @@ import io.mq.core.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Detects startup problems, such as a port in use, before the application server boots. The node would find the same
@@ -35,19 +35,12 @@ public final class Preflight {
      * Runs the checks for the launcher. The signature uses only JDK types, because the launcher loads this class
      * through a separate class loader.
      *
-     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, and {@code uses-s3}; empty if a
-     *     check failed, in which case {@link StartupReport} has the cause
+     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3}, and a
+     *     {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report() {
         try {
-            Configuration configuration = run();
-            return Map.of(
-                    "uses-s3",
-                    Boolean.toString(S3Config.isSelected(configuration)),
-                    NodeSettings.DATA_DIR.key(),
-                    BrokerConfig.from(configuration).dataDirectory().toString(),
-                    NodeSettings.HTTP_ADDR.key(),
-                    configuration.get(NodeSettings.HTTP_ADDR).toString());
+            return run();
         } catch (StartupException e) {
             StartupReport.calledByLauncher();
             StartupReport.failed(e);
@@ -55,17 +48,25 @@ public final class Preflight {
         }
     }
 
-    /** @throws StartupException for the first check that fails; nothing on disk has changed in that case */
-    static Configuration run() {
+    /** @throws StartupException for the first check that fails; no stored data has changed in that case */
+    private static Map<String, String> run() {
         Configuration configuration = ProcessSource.read();
         BrokerConfig config = BrokerConfig.from(configuration);
         requireFree(configuration, NodeSettings.ADDR, "gRPC", "--addr");
         requireFree(configuration, NodeSettings.HTTP_ADDR, "HTTP", "--http-addr");
         configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
         requireCertificates(configuration);
-        requireUsable(config.dataDirectory());
+        Optional<String> warning = prepareDirectory(config);
         SignInGuard.check(NioDisk.readOnly(), configuration);
-        return configuration;
+        return Map.of(
+                "uses-s3",
+                Boolean.toString(S3Config.isSelected(configuration)),
+                "warning",
+                warning.orElse(""),
+                NodeSettings.DATA_DIR.key(),
+                config.dataDirectory().toString(),
+                NodeSettings.HTTP_ADDR.key(),
+                configuration.get(NodeSettings.HTTP_ADDR).toString());
     }
 
     /** Checks that both ports for traffic between nodes are free: the configured port and the next higher port. */
@@ -114,19 +115,17 @@ public final class Preflight {
         return !String.valueOf(e.getMessage()).contains("in use");
     }
 
-    private static void requireUsable(Path root) {
-        try {
-            BrokerPlatform platform = BrokerPlatform.real(BrokerListener.NONE);
-            DataDirectory.open(
-                            platform.disk(),
-                            root,
-                            platform.newNodeId(),
-                            platform.clock().instant())
-                    .close();
+    /** Checks that the data directory is usable, and frees the space that the launcher needs there. */
+    private static Optional<String> prepareDirectory(BrokerConfig config) {
+        Path root = config.dataDirectory();
+        BrokerPlatform platform = BrokerPlatform.real(BrokerListener.NONE);
+        try (DataDirectory directory = DataDirectory.open(
+                platform.disk(), root, platform.newNodeId(), platform.clock().instant())) {
+            return DisposableFiles.releaseIfLow(directory, config);
         } catch (IOException e) {
             throw new StartupException(
                     StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "cannot unlock the data directory %s: %s".formatted(root, e),
+                    "cannot use the data directory %s: %s".formatted(root, e),
                     e);
         }
     }

@@ -7,17 +7,22 @@ import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.Publisher;
+import io.mq.core.broker.repair.CopySearch;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.Command;
+import io.mq.core.deletion.Deletions;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueHost;
 import io.mq.core.state.StateView;
+import io.mq.core.task.BackgroundTasks;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +44,7 @@ final class QueueShards implements QueueHost {
     private final ConsumerAdmission admission;
     private final GroupStarter starter;
     private final GroupConfigurer configurer;
+    private final List<CopySearch> searches;
 
     QueueShards(
             Shards shards,
@@ -47,7 +53,8 @@ final class QueueShards implements QueueHost {
             Appender appender,
             ConsumerAdmission admission,
             GroupStarter starter,
-            GroupConfigurer configurer) {
+            GroupConfigurer configurer,
+            List<CopySearch> searches) {
         this.shards = shards;
         this.topics = topics;
         this.publisher = publisher;
@@ -55,6 +62,7 @@ final class QueueShards implements QueueHost {
         this.admission = admission;
         this.starter = starter;
         this.configurer = configurer;
+        this.searches = searches;
     }
 
     @Override
@@ -88,6 +96,32 @@ final class QueueShards implements QueueHost {
                 throw JournalErrors.tooNew(level);
             }
         });
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return appender.isDiskFull();
+    }
+
+    @Override
+    public CompletableFuture<Void> searchAgain(Collection<Place> records) {
+        return CompletableFuture.allOf(
+                searches.stream().map(search -> search.searchAgain(records)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public Deletions deletions() {
+        return shards.deletions();
+    }
+
+    @Override
+    public BackgroundTasks tasks() {
+        return shards.tasks();
+    }
+
+    @Override
+    public boolean hasLevel(int level) {
+        return shards.haveLevel(level);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.state.FeatureLevel;
+import io.mq.core.state.part.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

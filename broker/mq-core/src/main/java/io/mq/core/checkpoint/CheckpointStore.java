@@ -1,8 +1,8 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

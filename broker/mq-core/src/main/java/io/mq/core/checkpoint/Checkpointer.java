@@ -3,17 +3,12 @@ package io.mq.core.checkpoint;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
-import io.mq.core.state.LogFiles;
-import io.mq.core.state.LogFiles.ChangedLog;
-import io.mq.core.state.LogFiles.DeletedTopic;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +30,10 @@ import java.util.function.LongSupplier;
  */
 public final class Checkpointer {
 
-    private static final Logger LOG = System.getLogger(Checkpointer.class.getName());
-
     private final ShardState state;
     private final CheckpointStore store;
     private final ShardDirectory directory;
-    private final DeletedTopics deletedTopics;
+    private final ObsoleteFiles obsoleteFiles;
     private final LongSupplier nanoClock;
 
     /** Changes from a failed save, to be included in the next save; null if there are none. Guarded by {@code this}. */
@@ -51,9 +44,6 @@ public final class Checkpointer {
      * even if nothing has changed, which creates the store of a new node. Guarded by {@code this}.
      */
     private long savedIndex = -1;
-
-    /** File cleanup that is postponed because an open snapshot may still need the files. Guarded by {@code this}. */
-    private LogFiles deferredCleanup = LogFiles.NONE;
 
     /** The snapshots that other nodes are fetching, by number. Guarded by {@code this}. */
     private final Map<Long, OutgoingSnapshot> transfers = new HashMap<>();
@@ -76,8 +66,6 @@ public final class Checkpointer {
     private volatile boolean isCheckpointRequested;
 
     private volatile long completedNanos;
-    private volatile IOException lastFailure;
-
     /**
      * The state changes collected for one checkpoint.
      *
@@ -91,7 +79,7 @@ public final class Checkpointer {
         this.state = state;
         this.store = store;
         this.directory = directory;
-        this.deletedTopics = new DeletedTopics(directory);
+        this.obsoleteFiles = new ObsoleteFiles(directory);
         this.nanoClock = nanoClock;
         this.completedNanos = nanoClock.getAsLong();
     }
@@ -110,6 +98,19 @@ public final class Checkpointer {
     /** Like {@link #checkpoint(Journal)}, but fsyncs the partitions on the given executor, possibly in parallel. */
     public synchronized boolean checkpoint(Journal journal, Executor fsyncs) throws IOException {
         isCheckpointRequested = false;
+        boolean isSaved = false;
+        try {
+            isSaved = tryCheckpoint(journal, fsyncs);
+            return isSaved;
+        } finally {
+            if (!isSaved) {
+                // This checkpoint may be the one that frees space, so the next attempt must not wait for the interval.
+                requestCheckpoint();
+            }
+        }
+    }
+
+    private boolean tryCheckpoint(Journal journal, Executor fsyncs) throws IOException {
         Optional<CollectedChanges> taken;
         try {
             taken = journal.view(applied -> collectChanges(journal, applied)).join();
@@ -218,7 +219,7 @@ public final class Checkpointer {
      * @throws IOException if the snapshot cannot be installed. An incomplete or corrupt snapshot leaves the shard
      *     unchanged. A failure during the installation also fails the journal.
      */
-    public synchronized LogPosition install(IncomingSnapshot snapshot, Journal journal, RaftLog.Replica replica)
+    public synchronized LogPosition install(IncomingRaftSnapshot snapshot, Journal journal, RaftLog.Replica replica)
             throws IOException {
         StateImage image = snapshot.check();
         AtomicBoolean isReplaced = new AtomicBoolean();
@@ -227,7 +228,7 @@ public final class Checkpointer {
             changesAtCut = null;
             backups.values().forEach(OutgoingSnapshot::markReplaced);
             state.discard();
-            IncomingSnapshot.finish(directory, store);
+            IncomingRaftSnapshot.finish(directory, store);
             state.replaceBy(image);
             isReplaced.set(true);
         });
@@ -236,7 +237,7 @@ public final class Checkpointer {
             return installed;
         }
         unsaved = null;
-        deferredCleanup = LogFiles.NONE;
+        obsoleteFiles.clear();
         savedIndex = image.applied().index();
         directory.lastCheckpoint().advanceTo(savedIndex);
         coveredBytes.set(journal.bytesWritten());
@@ -272,7 +273,8 @@ public final class Checkpointer {
         }
         SegmentFsync.force(delta.get(), Runnable::run);
         save(delta.get());
-        deletedTopics.deleteLeftovers(state);
+        obsoleteFiles.addLeftovers(state);
+        obsoleteFiles.deleteAll();
         directory.deleteTree(directory.outgoing());
         return true;
     }
@@ -281,42 +283,19 @@ public final class Checkpointer {
         StateDelta delta = unsaved == null ? taken : unsaved.followedBy(taken);
         unsaved = delta;
         if (!delta.isEmpty() || delta.applied().index() > savedIndex) {
-            try {
-                store.save(delta);
-            } catch (IOException e) {
-                lastFailure = e;
-                throw e;
-            }
+            store.save(delta);
         }
         unsaved = null;
-        lastFailure = null;
         savedIndex = delta.applied().index();
-        directory.lastCheckpoint().advanceTo(savedIndex);
-        completedNanos = nanoClock.getAsLong();
-        deleteObsoleteFiles(delta.files());
-    }
-
-    /**
-     * Deletes the files that the saved checkpoint no longer needs. Files that cannot be deleted now are deleted by a
-     * later checkpoint or startup.
-     */
-    private void deleteObsoleteFiles(LogFiles newlySaved) {
-        LogFiles saved = deferredCleanup.followedBy(newlySaved);
-        if (!transfers.isEmpty() || (!backups.isEmpty() && !isDiskFull)) {
-            deferredCleanup = saved;
-            return;
-        }
-        deferredCleanup = LogFiles.NONE;
+        obsoleteFiles.add(delta.files());
         try {
-            for (ChangedLog changed : saved.changed().values()) {
-                changed.log().checkpointed(changed.state());
-                changed.log().deleteObsolete();
+            directory.lastCheckpoint().advanceTo(savedIndex);
+            completedNanos = nanoClock.getAsLong();
+        } finally {
+            // Delete even if the marker found no space, unless an open snapshot may still need the files.
+            if (transfers.isEmpty() && (backups.isEmpty() || isDiskFull)) {
+                obsoleteFiles.deleteAll();
             }
-            for (DeletedTopic deleted : saved.deleted().values()) {
-                deletedTopics.delete(deleted);
-            }
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "Could not delete files that are no longer needed", e);
         }
     }
 
@@ -344,8 +323,8 @@ public final class Checkpointer {
         return nanoClock.getAsLong() - completedNanos;
     }
 
-    /** Returns the error from the last attempt to save a checkpoint, or empty if that attempt succeeded. */
-    public Optional<IOException> lastFailure() {
-        return Optional.ofNullable(lastFailure);
+    /** Throws if the last checkpoint could not delete a file that is no longer needed. Does not block. */
+    public void requireObsoleteFilesDeleted() throws IOException {
+        obsoleteFiles.requireNoFailure();
     }
 }

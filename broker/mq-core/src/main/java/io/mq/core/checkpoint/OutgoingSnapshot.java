@@ -6,12 +6,13 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.Logs;
-import io.mq.core.state.StateImage;
 import io.mq.core.state.StateImageCodec;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.ShardDirectory;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A checkpoint that another node or a backup reads file by file. It consists of the state image and the segments that
@@ -42,13 +45,28 @@ public final class OutgoingSnapshot implements Closeable {
     private final Path image;
     private final List<SnapshotPiece> pieces = new ArrayList<>();
     private final Map<SnapshotPiece, Path> files = new HashMap<>();
-    private final List<SnapshotPiece> untiered = new ArrayList<>();
+    private final List<Log> logs = new ArrayList<>();
     private final Runnable onClose;
 
     /** Guarded by {@code this}. */
     private boolean isClosed;
 
     private volatile boolean isReplaced;
+
+    /**
+     * What a log should contain, and what this node has of it.
+     *
+     * @param directory the prefix of its pieces' names
+     * @param files the segments that existed at the checkpoint, by base offset
+     * @param tiered the tiered segments
+     * @param gaps the end offsets of the ranges that have been declared lost, by start offset
+     */
+    public record Log(
+            String directory,
+            LogState state,
+            Map<Long, SnapshotPiece> files,
+            List<TieredSegment> tiered,
+            Map<Long, Long> gaps) {}
 
     private OutgoingSnapshot(Disk disk, long number, LogPosition position, Path image, Runnable onClose) {
         this.disk = disk;
@@ -73,8 +91,21 @@ public final class OutgoingSnapshot implements Closeable {
             disk.createDirectories(directory.outgoing());
             CheckedFile.write(disk, image, out -> StateImageCodec.encode(state, out));
             snapshot.add(SnapshotPiece.IMAGE, image, disk.size(image));
+            Map<PartitionId, Log> logs = new HashMap<>();
             for (Topic topic : state.rows(Catalog.TOPICS).values()) {
-                snapshot.addSegments(directory, state, topic);
+                for (PartitionId id :
+                        topic.logs().filter(state.rows(Logs.LOGS)::containsKey).toList()) {
+                    LogState log = state.rows(Logs.LOGS).get(id);
+                    logs.put(id, snapshot.addLog(directory.topics(), directory.partition(topic, id), log));
+                }
+            }
+            for (TieredSegment segment : state.rows(Logs.TIERED).values()) {
+                Optional.ofNullable(logs.get(segment.partition()))
+                        .filter(log -> !segment.isSkipped())
+                        .ifPresent(log -> log.tiered.add(segment));
+            }
+            for (LogGap gap : LogGap.allOf(state)) {
+                Optional.ofNullable(logs.get(gap.partition())).ifPresent(log -> log.gaps.put(gap.start(), gap.end()));
             }
             return snapshot;
         } catch (IOException | RuntimeException e) {
@@ -83,17 +114,16 @@ public final class OutgoingSnapshot implements Closeable {
         }
     }
 
-    private void addSegments(ShardDirectory directory, StateImage state, Topic topic) throws IOException {
-        for (PartitionId partition :
-                topic.logs().filter(state.rows(Logs.LOGS)::containsKey).toList()) {
-            LogState log = state.rows(Logs.LOGS).get(partition);
-            for (SegmentFile segment : SegmentFile.of(disk, directory.partition(topic, partition), log)) {
-                add(relative(directory.topics(), segment.file()), segment.file(), segment.bytes());
-                if (!state.rows(Logs.TIERED).containsKey(new Place(partition, NumberedFile.numberOf(segment.file())))) {
-                    untiered.add(pieces.get(pieces.size() - 1));
-                }
+    private Log addLog(Path topics, Path directory, LogState state) throws IOException {
+        Log log = new Log(relative(topics, directory), state, new TreeMap<>(), new ArrayList<>(), new TreeMap<>());
+        for (SegmentFile segment : SegmentFile.of(disk, directory, state)) {
+            add(relative(topics, segment.file()), segment.file(), segment.bytes());
+            if (disk.exists(segment.file())) {
+                log.files.put(NumberedFile.numberOf(segment.file()), pieces.get(pieces.size() - 1));
             }
         }
+        logs.add(log);
+        return log;
     }
 
     private static String relative(Path directory, Path file) {
@@ -127,9 +157,8 @@ public final class OutgoingSnapshot implements Closeable {
         return pieces.get(0);
     }
 
-    /** Returns the segments, except for local copies of those in tiered storage. */
-    public List<SnapshotPiece> untieredSegments() {
-        return List.copyOf(untiered);
+    public List<Log> logs() {
+        return List.copyOf(logs);
     }
 
     /** Opens a piece's file, which may have grown beyond the piece's size. */

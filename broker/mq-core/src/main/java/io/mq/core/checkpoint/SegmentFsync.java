@@ -1,7 +1,7 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.state.LogFiles.ChangedLog;
-import io.mq.core.state.StateDelta;
+import io.mq.core.state.table.LogFiles.ChangedLog;
+import io.mq.core.state.table.StateDelta;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

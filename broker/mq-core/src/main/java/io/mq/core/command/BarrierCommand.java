@@ -1,6 +1,6 @@
 package io.mq.core.command;
 
-import java.nio.ByteBuffer;
+import io.mq.core.message.Packer;
 
 /**
  * A no-op command that serves as a read barrier. A node submits it and waits for the result before reading its local
@@ -14,10 +14,10 @@ public record BarrierCommand() implements Command<Boolean> {
     }
 
     @Override
-    public int sizeInBytes() {
-        return 0;
+    public CommandTraits traits() {
+        return CommandTraits.BOOKKEEPING;
     }
 
     @Override
-    public void writeTo(ByteBuffer target) {}
+    public void pack(Packer out) {}
 }

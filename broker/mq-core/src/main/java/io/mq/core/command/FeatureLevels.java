@@ -34,8 +34,11 @@ public final class FeatureLevels {
     /** Adds the commands, tables and inter-node messages of mq 0.4.0. */
     public static final int RELEASE_0_4 = 8;
 
+    /** Adds the commands and state machine rules of mq 0.5.0. */
+    public static final int RELEASE_0_5 = 9;
+
     /** The highest level that this version of mq supports. */
-    public static final int NEWEST = RELEASE_0_4;
+    public static final int NEWEST = RELEASE_0_5;
 
     private FeatureLevels() {}
 }

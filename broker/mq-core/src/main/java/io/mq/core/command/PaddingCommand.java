@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,16 +17,16 @@ public record PaddingCommand() implements Command<Boolean> {
     }
 
     @Override
-    public int sizeInBytes() {
-        return BYTES;
+    public CommandTraits traits() {
+        return CommandTraits.BOOKKEEPING;
     }
 
     @Override
-    public void writeTo(ByteBuffer target) {
-        target.put(new byte[BYTES]);
+    public void pack(Packer out) {
+        out.addRaw(ByteBuffer.allocate(BYTES));
     }
 
-    static PaddingCommand read(ByteBuffer source) {
+    public static PaddingCommand read(ByteBuffer source) {
         source.get(new byte[BYTES]);
         return new PaddingCommand();
     }

@@ -1,5 +1,6 @@
 package io.mq.core.command;
 
+import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,16 +15,16 @@ public record RaiseLevelCommand(int level) implements Command<Integer> {
     }
 
     @Override
-    public int sizeInBytes() {
-        return 4;
+    public CommandTraits traits() {
+        return CommandTraits.BOOKKEEPING;
     }
 
     @Override
-    public void writeTo(ByteBuffer target) {
-        target.putInt(level);
+    public void pack(Packer out) {
+        out.addInt32(level);
     }
 
-    static RaiseLevelCommand read(ByteBuffer source) {
+    public static RaiseLevelCommand read(ByteBuffer source) {
         return new RaiseLevelCommand(source.getInt());
     }
 }

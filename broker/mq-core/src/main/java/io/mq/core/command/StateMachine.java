@@ -53,7 +53,7 @@ public interface StateMachine {
      * the journal. The batches stay invisible to readers until {@link #reveal} is called.
      *
      * @param bytesMin a log with fewer pending bytes is skipped, because it is not worth an fsync of its own
-     * @return an identity set of the fsynced batches, each of which can be journaled as a {@link PlacedAppendCommand}
+     * @return an identity set of the fsynced batches, each of which can be journaled as a {@code PlacedAppendCommand}
      */
     default Set<RecordBatch> forceIntoSegments(int bytesMin) {
         return Set.of();

@@ -39,7 +39,7 @@ public final class SnapshotSettings {
             "5m",
             Duration.ofMillis(100),
             SettingGroup.DAY,
-            "How often the store is checked for tiered segments that no topic or snapshot needs any more.");
+            "How often the store is checked for tiered segments that are missing or no longer needed, and for another writer.");
 
     private SnapshotSettings() {}
 }

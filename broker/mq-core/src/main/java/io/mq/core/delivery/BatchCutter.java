@@ -5,6 +5,8 @@ import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.message.PartitionId;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.OffsetRecord;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetRanges;
 import io.mq.core.storage.SegmentLog;
@@ -150,25 +152,31 @@ public final class BatchCutter {
             return true;
         }
         examinedBytes += batch.uncompressedSize();
-        List<ByteBuffer> records = BatchRecords.asStored(deliveryFilter.topic(), partition, batch);
-        int first = (int) (fromOffset - batch.baseOffset());
-        for (int at = first; at <= records.size(); at++) {
-            if (at == records.size() || !admits(batch, records, at)) {
-                if (at > first && !tryKeep(part(batch, first, records.subList(first, at)))) {
+        BatchRecords records = BatchRecords.of(deliveryFilter.topic(), partition, batch);
+        long runStart = fromOffset;
+        long runEnd = fromOffset;
+        for (OffsetRecord record : records.from(fromOffset)) {
+            if (!admits(batch, record)) {
+                continue;
+            }
+            if (record.offset() > runEnd) {
+                if (!tryKeepRun(batch, records, runStart, runEnd)) {
                     return false;
                 }
-                first = at + 1;
+                runStart = record.offset();
             }
+            runEnd = record.offset() + 1;
         }
-        return true;
+        return tryKeepRun(batch, records, runStart, runEnd);
     }
 
-    private boolean admits(RecordBatch batch, List<ByteBuffer> records, int number) {
-        ByteBuffer record = records.get(number);
-        long offset = batch.baseOffset() + number;
-        return RecordCodec.isRecord(record)
-                && deliveryFilter.admits(
-                        batch, RecordCodec.withBoundedHeaders(record), partition, offset, attempts.of(offset));
+    private boolean admits(RecordBatch batch, OffsetRecord record) {
+        return RecordCodec.isRecord(record.encoded())
+                && deliveryFilter.admits(batch, record, partition, attempts.of(record.offset()));
+    }
+
+    private boolean tryKeepRun(RecordBatch batch, BatchRecords records, long start, long end) {
+        return start == end || tryKeep(part(batch, (int) (start - batch.baseOffset()), records.asStored(start, end)));
     }
 
     private boolean tryKeep(RecordBatch batch) {

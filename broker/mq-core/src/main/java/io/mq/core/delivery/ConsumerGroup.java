@@ -104,7 +104,7 @@ final class ConsumerGroup {
     private final Map<Integer, Long> generations = new HashMap<>();
 
     private final Map<Integer, DeliveryAttempts> attempts = new HashMap<>();
-    private final Claims claims = new Claims();
+    private final RejoinClaims claims = new RejoinClaims();
 
     ConsumerGroup(String name, Topic topic, ReaderOpener opener, Guard guard) {
         this.name = name;

@@ -2,8 +2,9 @@ package io.mq.core.delivery;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.file.CorruptFileException;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.read.LogReaders;
+import io.mq.core.read.SliceDecryptor;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -18,9 +19,7 @@ import java.util.function.LongSupplier;
  * @param executor runs subscriptions; its threads may block on the disk and are never interrupted
  * @param clock the wall clock, used to compute the age of messages
  * @param nanoClock a monotonic clock
- * @param onReadFailed called when stored data cannot be read or fails its checksum
- * @param decryptor decrypts stored batches
- * @param batches the cache for readers that consume a few messages at a time
+ * @param readers read stored batches
  * @param readBuffers reusable buffers for data that the subscriber does not retain
  * @param decryptionBuffers reusable output buffers for decryption, which needs a second buffer
  * @param activeSubscriptions the number of subscriptions that are scheduled or running
@@ -31,9 +30,7 @@ public record DeliveryContext(
         InstantSource clock,
         LongSupplier nanoClock,
         DeliveryListener listener,
-        Consumer<IOException> onReadFailed,
-        SliceDecryptor decryptor,
-        BatchCache batches,
+        LogReaders readers,
         ReadBuffers readBuffers,
         ReadBuffers decryptionBuffers,
         AtomicInteger activeSubscriptions,
@@ -54,9 +51,7 @@ public record DeliveryContext(
                 clock,
                 nanoClock,
                 listener,
-                onReadFailed,
-                decryptor,
-                new BatchCache(decryptor, batchCache),
+                new LogReaders(decryptor, batchCache, onReadFailed),
                 new ReadBuffers(),
                 new ReadBuffers(),
                 new AtomicInteger(),
@@ -90,8 +85,6 @@ public record DeliveryContext(
 
     /** Reports a failed read of stored messages, and returns the exception to send to the client. */
     public BrokerException unreadable(IOException e) {
-        onReadFailed.accept(e);
-        Reason reason = e instanceof CorruptFileException ? Reason.CORRUPT_DATA : Reason.INTERNAL;
-        return BrokerException.caused(reason, "stored messages cannot be read: " + e.getMessage(), e);
+        return readers.unreadable(e);
     }
 }

@@ -8,14 +8,12 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.OffsetRecord;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /** Decides which messages a log reader receives at a given time: those that match its filter and have not expired. */
 public final class DeliveryFilter {
@@ -62,19 +60,12 @@ public final class DeliveryFilter {
      * Returns whether any record of the batch can expire. Decompresses the batch, and returns false if it is malformed.
      */
     boolean hasTtl(RecordBatch batch) {
-        try {
-            for (ByteBuffer record : batch.records()) {
-                if (TtlHeader.mayBeIn(record)
+        return BatchRecords.anyMatch(
+                batch,
+                record -> TtlHeader.mayBeIn(record)
                         && RecordCodec.isRecord(record)
                         && Expiry.of(topic, RecordCodec.decodeCompactly(RecordCodec.withBoundedHeaders(record)), 0)
-                                != Expiry.NEVER) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (InvalidBatchException e) {
-            return false;
-        }
+                                != Expiry.NEVER);
     }
 
     /**
@@ -82,14 +73,15 @@ public final class DeliveryFilter {
      *
      * @throws InvalidBatchException if the record had to be decoded and is malformed
      */
-    public boolean admits(RecordBatch batch, ByteBuffer encoded, PartitionId partition, long offset, int attempt) {
+    public boolean admits(RecordBatch batch, OffsetRecord stored, PartitionId partition, int attempt) {
         if (hasExpired(batch)) {
             return false;
         }
-        if (filter.isAll() && !TtlHeader.mayBeIn(encoded)) {
+        if (filter.isAll() && !TtlHeader.mayBeIn(stored.encoded())) {
             return true;
         }
-        Record record = RecordCodec.decodeCompactly(encoded);
+        Record record = RecordCodec.decodeCompactly(stored.encoded());
+        long offset = stored.offset();
         long time = batch.appendTimeMillis();
         return Expiry.of(topic, record, time) > nowMillis
                 && filter.matches(record, time, attempt, () -> MessageId.of(partition, offset));
@@ -102,20 +94,8 @@ public final class DeliveryFilter {
      *
      * @param nextOffset the offset that the reader has reached
      */
-    public long resumeAt(SegmentLog log, LogSlice slice, long nextOffset) throws IOException {
+    public long resumeAt(LogReader reader, LogSlice slice, long nextOffset) {
         RecordBatch last = slice.batches().get(slice.batches().size() - 1);
-        if (!hasExpired(last)) {
-            return nextOffset;
-        }
-        long oldestMillis = nowMillis - ttlMillis + 1;
-        try {
-            return Math.max(nextOffset, Math.min(log.offsetAtTime(oldestMillis), log.end()));
-        } catch (SegmentNotCachedException miss) {
-            // Skip only whole segments. The next read waits for the download, and then repeats the lookup.
-            return log.tier().segments().stream()
-                    .takeWhile(segment -> segment.maxTimeMillis() < oldestMillis)
-                    .mapToLong(TieredSegment::endOffset)
-                    .reduce(nextOffset, Math::max);
-        }
+        return hasExpired(last) ? Math.max(nextOffset, reader.skipOlderThan(nowMillis - ttlMillis + 1)) : nextOffset;
     }
 }

@@ -42,12 +42,7 @@ public final class DownloadWaits {
 
     /** Returns the tiered segment that contains an offset, if this node has evicted its local copy. */
     public static Optional<TieredSegment> findEvicted(SegmentLog log, long offset) {
-        return log.tier()
-                .find(offset)
-                .filter(segment -> log.tier()
-                        .nextToEvict()
-                        .map(local -> segment.baseOffset() < local.baseOffset())
-                        .orElse(true));
+        return log.tier().find(offset).filter(segment -> !log.tier().isLocal(segment));
     }
 
     /**

@@ -7,21 +7,19 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.LogCursor;
+import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,10 +119,7 @@ public final class LagScanner {
     public synchronized CompletableFuture<Void> advance() {
         if (running.isDone() && isDue() && (!gaps.isEmpty() || hasFilteredGroups())) {
             try {
-                running = CompletableFuture.runAsync(this::step, executor).exceptionally(failure -> {
-                    LOG.log(Level.WARNING, "The scan for filtered messages failed and will be retried", failure);
-                    return null;
-                });
+                running = CompletableFuture.runAsync(this::step, executor);
             } catch (RejectedExecutionException e) {
                 LOG.log(Level.DEBUG, "The node is stopping", e);
             }
@@ -208,18 +203,20 @@ public final class LagScanner {
         DeliveryFilter filter =
                 new DeliveryFilter(topic, gap.filter, context.clock().millis());
         try {
-            LogSlice stored = context.batches().read(partition, log, new LogCursor(offset), READ_BYTES);
-            LogSlice slice = context.decryptor().decrypt(partition, log, stored, ByteBuffer::allocate);
-            for (RecordBatch batch : slice.batches()) {
+            ReadResult<LogSlice> read =
+                    context.readers().of(partition, log).read(offset, READ_BYTES, LargeBatches.SPLIT);
+            if (!(read instanceof ReadResult.Found<LogSlice> found)) {
+                // A damaged message counts as lag, and delivery reports it.
+                return read.isDamaged() ? endingAt(gap, offset, true) : gap;
+            }
+            for (RecordBatch batch : found.value().batches()) {
                 offset = firstAdmitted(filter, partition, batch, offset);
                 if (offset < batch.nextOffset()) {
                     return endingAt(gap, offset, true);
                 }
             }
             return endingAt(gap, offset, false);
-        } catch (OffsetOutOfRangeException | SegmentNotCachedException removedMeanwhile) {
-            return gap;
-        } catch (IOException | InvalidBatchException | BrokerException e) {
+        } catch (InvalidBatchException | BrokerException e) {
             LOG.log(Level.DEBUG, "An unreadable message counts as lag; delivery reports the failure", e);
             return endingAt(gap, offset, true);
         }
@@ -231,12 +228,10 @@ public final class LagScanner {
 
     /** Returns the offset after the batch if the filter admits none of its messages. */
     private static long firstAdmitted(DeliveryFilter filter, PartitionId partition, RecordBatch batch, long from) {
-        List<ByteBuffer> records = BatchRecords.of(filter.topic(), partition, batch);
-        for (int number = (int) Math.max(0, from - batch.baseOffset()); number < records.size(); number++) {
-            ByteBuffer record = records.get(number);
-            long offset = batch.baseOffset() + number;
-            if (RecordCodec.isRecord(record) && filter.admits(batch, record, partition, offset, 1)) {
-                return offset;
+        for (OffsetRecord record :
+                BatchRecords.of(filter.topic(), partition, batch).from(from)) {
+            if (RecordCodec.isRecord(record.encoded()) && filter.admits(batch, record, partition, 1)) {
+                return record.offset();
             }
         }
         return batch.nextOffset();

@@ -2,8 +2,8 @@ package io.mq.core.delivery;
 
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
-import java.nio.ByteBuffer;
-import java.util.List;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.OffsetRecord;
 
 /** A subscriber that receives individual messages instead of whole batches. */
 public interface MessageSubscriber extends Subscriber {
@@ -37,46 +37,42 @@ public interface MessageSubscriber extends Subscriber {
         long bytes = 0;
         int unreadable = 0;
         for (RecordBatch batch : slice.slice().batches()) {
-            List<ByteBuffer> records = BatchRecords.of(slice.topic(), slice.partition(), batch);
-            while (offset < batch.nextOffset() && isReady()) {
-                int number = (int) (offset - batch.baseOffset());
-                if (number >= records.size()) {
-                    unreadable += batch.count() - number;
-                    offset = batch.nextOffset();
+            BatchRecords records = BatchRecords.of(slice.topic(), slice.partition(), batch);
+            if (records.isMalformed()) {
+                if (!isReady()) {
                     break;
                 }
-                ByteBuffer record = records.get(number);
-                int size = record.remaining();
+                unreadable += (int) (batch.nextOffset() - offset);
+            }
+            for (OffsetRecord record : records.from(offset)) {
+                offset = record.offset();
+                if (!isReady()) {
+                    return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
+                }
+                int size = record.encoded().remaining();
                 try {
-                    if (slice.deliveryFilter()
-                            .admits(
-                                    batch,
-                                    record,
-                                    slice.partition(),
-                                    offset,
-                                    slice.attempts().of(offset))) {
-                        if (!canAccept(size)) {
-                            return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
-                        }
-                        deliver(new Delivery(
-                                slice.topic(),
-                                slice.partition().partition(),
-                                offset,
-                                batch.appendTimeMillis(),
-                                slice.attempts().next(offset),
-                                record));
-                        messages++;
-                        bytes += size;
+                    int attempt = slice.attempts().of(offset);
+                    if (!slice.deliveryFilter().admits(batch, record, slice.partition(), attempt)) {
+                        continue;
                     }
+                    if (!canAccept(size)) {
+                        return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
+                    }
+                    deliver(new Delivery(
+                            slice.topic(),
+                            slice.partition().partition(),
+                            offset,
+                            batch.appendTimeMillis(),
+                            slice.attempts().next(offset),
+                            record.encoded()));
+                    messages++;
+                    bytes += size;
                 } catch (InvalidBatchException e) {
-                    BatchRecords.unreadable(slice.topic(), slice.partition(), offset, offset, e);
+                    records.logSkipped(offset, offset, e);
                     unreadable++;
                 }
-                offset++;
             }
-            if (offset < batch.nextOffset()) {
-                break;
-            }
+            offset = batch.nextOffset();
         }
         return new PartitionSlice.Taken(offset, messages, bytes, unreadable);
     }

@@ -1,19 +1,20 @@
 package io.mq.core.delivery;
 
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.ReadResult;
+import io.mq.core.read.ReadSlice;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentNotCachedException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /**
@@ -170,7 +171,7 @@ final class PartitionReader implements SubscriberAssignment {
     }
 
     /** Suspends this reader after a cache miss, and runs {@code onResumed} when it should read again. */
-    void awaitDownload(SegmentNotCachedException miss, Runnable onResumed) {
+    private void awaitDownload(SegmentNotCachedException miss, Runnable onResumed) {
         isDownloading = true;
         var unused = DownloadWaits.untilNextAttempt(miss).thenRun(() -> {
             isDownloading = false;
@@ -185,28 +186,36 @@ final class PartitionReader implements SubscriberAssignment {
     /**
      * Reads once and sends as much as the subscriber accepts. May block on the disk.
      *
+     * @param onDownloaded runs when the reader can continue, if it has to wait for a download
      * @return the number of messages sent or skipped
-     * @throws IOException if stored data cannot be read or fails its checksum
+     * @throws BrokerException if stored data cannot be read or fails its checksum
      */
-    int sendSome(Subscriber subscriber, DeliveryContext context) throws IOException {
-        try {
-            IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
-            DeliveryFilter deliveryFilter = deliveryFilter(context);
-            int bytesMax = Math.min(
-                    subscriber.readBytesMax(),
-                    deliveryFilter.hasFilterOrTopicTtl() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
-            boolean takesMessages = subscriber instanceof MessageSubscriber;
-            LogSlice slice = takesMessages || isFiltering || deliveryFilter.hasFilterOrTopicTtl()
-                    ? context.batches().read(partition, log, cursor, bytesMax, buffers, !takesMessages)
-                    : log.read(cursor, bytesMax, buffers);
-            return send(slice, deliveryFilter, subscriber, context);
-        } catch (OffsetOutOfRangeException e) {
-            // Retention has deleted the messages at the reader's position, so continue at the new log start.
-            cursor.moveTo(e.start());
-            position = e.start();
-            sentUpTo = e.start();
+    int sendSome(Subscriber subscriber, DeliveryContext context, Runnable onDownloaded) {
+        DeliveryFilter deliveryFilter = deliveryFilter(context);
+        int bytesMax = Math.min(
+                subscriber.readBytesMax(),
+                deliveryFilter.hasFilterOrTopicTtl() ? BatchCutter.EXAMINED_BYTES_MAX : Integer.MAX_VALUE);
+        LogReader reader = reader(subscriber, context);
+        ReadResult<ReadSlice> read = reader.read(cursor, bytesMax, largeBatches(subscriber, deliveryFilter));
+        if (read instanceof ReadResult.Downloading<ReadSlice> downloading) {
+            awaitDownload(downloading.miss(), onDownloaded);
             return 0;
         }
+        if (read instanceof ReadResult.Deleted<ReadSlice> deleted) {
+            long start = deleted.range().start();
+            cursor.moveTo(start);
+            position = start;
+            sentUpTo = start;
+            return 0;
+        }
+        return send(reader, read.orThrow(), deliveryFilter, subscriber, context);
+    }
+
+    private LargeBatches largeBatches(Subscriber subscriber, DeliveryFilter deliveryFilter) {
+        if (subscriber instanceof MessageSubscriber) {
+            return LargeBatches.SPLIT;
+        }
+        return isFiltering || deliveryFilter.hasFilterOrTopicTtl() ? LargeBatches.SPLIT_IF_RESUMED : LargeBatches.WHOLE;
     }
 
     /**
@@ -214,44 +223,51 @@ final class PartitionReader implements SubscriberAssignment {
      *
      * @return the number of messages sent or skipped. Empty if the next batch is not cached. Also empty if the batch
      *     needs filtering or splitting, which may take too long for an I/O thread.
-     * @throws IOException if stored data fails its checksum
+     * @throws BrokerException if a batch cannot be decrypted
      */
-    OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) throws IOException {
+    OptionalInt sendNewest(Subscriber subscriber, DeliveryContext context) {
         DeliveryFilter deliveryFilter = deliveryFilter(context);
         if (deliveryFilter.hasFilterOrTopicTtl()) {
             return OptionalInt.empty();
         }
-        IntFunction<ByteBuffer> buffers = buffers(subscriber, context.readBuffers());
-        LogSlice slice = log.readTail(cursor, subscriber.readBytesMax(), buffers);
-        if (subscriber instanceof MessageSubscriber
-                || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), slice)
-                || BatchCutter.hasTrimmedRecords(slice, log.start())) {
-            slice = BatchCache.smallBatchesOf(slice, subscriber.readBytesMax());
-        }
-        return slice.isEmpty() ? OptionalInt.empty() : OptionalInt.of(send(slice, deliveryFilter, subscriber, context));
+        LogReader reader = reader(subscriber, context);
+        ReadSlice slice = reader.readTail(
+                cursor,
+                subscriber.readBytesMax(),
+                stored -> subscriber instanceof MessageSubscriber
+                        || !BatchCutter.isKnownWithoutTtl(log.withoutTtl(), stored)
+                        || BatchCutter.hasTrimmedRecords(stored, log.start()));
+        return slice.decrypted().isEmpty()
+                ? OptionalInt.empty()
+                : OptionalInt.of(send(reader, slice, deliveryFilter, subscriber, context));
     }
 
     private DeliveryFilter deliveryFilter(DeliveryContext context) {
         return DeliveryFilter.of(state, topic, group, context.clock().millis());
     }
 
-    private static IntFunction<ByteBuffer> buffers(Subscriber subscriber, ReadBuffers reused) {
-        return subscriber.keepsBytes() ? ByteBuffer::allocate : reused;
+    private LogReader reader(Subscriber subscriber, DeliveryContext context) {
+        return subscriber.keepsBytes()
+                ? context.readers().of(partition, log)
+                : context.readers().of(partition, log, context.readBuffers(), context.decryptionBuffers());
     }
 
-    private int send(LogSlice slice, DeliveryFilter deliveryFilter, Subscriber subscriber, DeliveryContext context)
-            throws IOException {
-        if (slice.isEmpty()) {
+    private int send(
+            LogReader reader,
+            ReadSlice slice,
+            DeliveryFilter deliveryFilter,
+            Subscriber subscriber,
+            DeliveryContext context) {
+        LogSlice decrypted = slice.decrypted();
+        if (decrypted.isEmpty()) {
             return 0;
         }
-        LogSlice decrypted =
-                context.decryptor().decrypt(partition, log, slice, buffers(subscriber, context.decryptionBuffers()));
         long from = cursor.nextOffset();
         long next = subscriber instanceof MessageSubscriber
                 ? offer(decrypted, from, deliveryFilter, subscriber, context).nextOffset()
                 : offerBatches(decrypted, deliveryFilter, subscriber, context);
-        cursor.moveTo(next, slice, slice.bytesBefore(next));
-        long unexpired = deliveryFilter.resumeAt(log, slice, next);
+        slice.advance(cursor, next);
+        long unexpired = deliveryFilter.resumeAt(reader, decrypted, next);
         if (unexpired > next) {
             cursor.moveTo(unexpired);
         }

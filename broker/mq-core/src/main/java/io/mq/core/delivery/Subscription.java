@@ -4,8 +4,6 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.message.PartitionId;
-import io.mq.core.storage.SegmentNotCachedException;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -156,10 +154,10 @@ public final class Subscription {
         control(() -> open(factory));
     }
 
-    /** Opens a partition reader, and may block on the disk. Returns null if the partition no longer exists. */
+    /** Opens a partition reader, and may block on the disk. Returns null if there is nothing to open now. */
     @FunctionalInterface
     interface ReaderFactory {
-        PartitionReader open() throws IOException;
+        PartitionReader open();
     }
 
     private void open(ReaderFactory factory) {
@@ -179,11 +177,6 @@ public final class Subscription {
                 readers.put(reader.partition(), reader);
                 roundRobin.add(reader);
             }
-        } catch (SegmentNotCachedException miss) {
-            // Only a reader without a group looks up its start here, so no revocation can overtake the retry.
-            var unused = DownloadWaits.untilNextAttempt(miss).thenRun(() -> assign(factory));
-        } catch (IOException e) {
-            end(context.unreadable(e));
         } catch (BrokerException e) {
             end(e);
         }
@@ -292,13 +285,8 @@ public final class Subscription {
         });
     }
 
-    private OptionalInt sendStored(PartitionReader reader) throws IOException {
-        try {
-            return OptionalInt.of(reader.sendSome(subscriber, context));
-        } catch (SegmentNotCachedException miss) {
-            reader.awaitDownload(miss, this::signal);
-            return OptionalInt.of(0);
-        }
+    private OptionalInt sendStored(PartitionReader reader) {
+        return OptionalInt.of(reader.sendSome(subscriber, context, this::signal));
     }
 
     private void runOnSocket() {
@@ -361,7 +349,7 @@ public final class Subscription {
     /** Sends a reader's next messages and returns their number, or empty if the work must move to the shared pool. */
     @FunctionalInterface
     private interface Sending {
-        OptionalInt from(PartitionReader reader) throws IOException;
+        OptionalInt from(PartitionReader reader);
     }
 
     /**
@@ -395,9 +383,6 @@ public final class Subscription {
                     return true;
                 }
             }
-        } catch (IOException e) {
-            end(context.unreadable(e));
-            return false;
         } catch (BrokerException e) {
             end(e);
             return false;

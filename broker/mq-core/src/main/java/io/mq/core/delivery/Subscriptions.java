@@ -5,9 +5,10 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -234,12 +235,23 @@ public final class Subscriptions {
         PartitionId id = topic.partition(partition);
         // Capture the log end now, so that messages appended before the reader opens are not skipped.
         long end = state.log(id).map(SegmentLog::end).orElse(0L);
+        assign(subscription, topic, id, start, end);
+    }
+
+    private void assign(Subscription subscription, Topic topic, PartitionId id, StartPosition start, long offsetMax) {
         subscription.assign(() -> {
             Optional<SegmentLog> log = state.log(id);
             if (log.isEmpty()) {
                 return null;
             }
-            long offset = Math.min(start.resolve(log.get()), end);
+            ReadResult<Long> located = context.readers().of(id, log.get()).locate(start::resolve);
+            if (located instanceof ReadResult.Downloading<Long> downloading) {
+                // This reader has no group, so no revocation can overtake the retry.
+                var unused = DownloadWaits.untilNextAttempt(downloading.miss())
+                        .thenRun(() -> assign(subscription, topic, id, start, offsetMax));
+                return null;
+            }
+            long offset = Math.min(located.orThrow(), offsetMax);
             return new PartitionReader(state, "", topic, id, 0, log.get(), offset, new DeliveryAttempts());
         });
     }

@@ -13,30 +13,36 @@ public final class CorruptFileException extends IOException {
     public static final String ADVICE =
             "in a cluster with a healthy majority, start this node with an empty data directory; otherwise stop it and run 'mq recover --data-dir DIR --dry-run' to see what can be saved";
 
+    private final transient Path file;
+    private final long position;
     private final String finding;
     private final String place;
     private final boolean isKnownGap;
 
     public CorruptFileException(Path file, long position, String damage) {
-        this(file, "@%d: %s".formatted(position, damage));
+        this("@%d: %s".formatted(position, damage), file, position);
     }
 
     /** Creates an exception for corruption that a library reports without a file position. */
     public CorruptFileException(Path path, String damage, Throwable cause) {
-        this(path, ": " + damage);
+        this(": " + damage, path, 0);
         initCause(cause);
     }
 
-    private CorruptFileException(Path file, String place) {
+    private CorruptFileException(String place, Path file, long position) {
         super("%s%s; run 'mq inspect --data-dir DIR' to see the extent of the damage; %s"
                 .formatted(file, place, ADVICE));
+        this.file = file;
+        this.position = position;
         this.finding = file + place;
         this.place = place;
         this.isKnownGap = false;
     }
 
-    private CorruptFileException(String gap) {
+    private CorruptFileException(String gap, Path log) {
         super(gap);
+        this.file = log;
+        this.position = 0;
         this.finding = gap;
         this.place = gap;
         this.isKnownGap = true;
@@ -46,12 +52,22 @@ public final class CorruptFileException extends IOException {
     public static CorruptFileException ofKnownGap(Path log, long offset, long gapEnd) {
         return new CorruptFileException(
                 "%s: offset %d was lost before a recovery; continue at offset %d, for example with 'mq group seek'"
-                        .formatted(log, offset, gapEnd));
+                        .formatted(log, offset, gapEnd),
+                log);
     }
 
     /** Returns whether all replicas lack the data, so that neither another leader nor a repair can help. */
     public boolean isKnownGap() {
         return isKnownGap;
+    }
+
+    /** Returns the position in the file, or 0 if it is unknown. */
+    public long position() {
+        return position;
+    }
+
+    public Path file() {
+        return file;
     }
 
     /** Returns the message without the advice. */

@@ -1,13 +1,14 @@
 package io.mq.core.journal;
 
 import io.mq.batch.RecordBatch;
-import io.mq.core.command.AppendCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
-import io.mq.core.command.PlacedAppendCommand;
 import io.mq.core.command.StateMachine;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -89,6 +90,24 @@ public final class FileJournal extends QueuedJournal {
         return journal;
     }
 
+    /**
+     * Frees the space in a closed journal that holds no commands: the spare files, and the preallocated end of each
+     * undamaged file. A replay gives the same result afterwards. The files keep their headers, because an end mark or
+     * the record of the last start may refer to an empty file.
+     */
+    public static void releaseUnusedSpace(Disk disk, Path directory) throws IOException {
+        for (Path spare : JournalDirectory.spareFiles(disk, directory)) {
+            disk.delete(spare);
+        }
+        for (JournalInspection.Report report : JournalInspection.inspect(disk, directory)) {
+            if (report.damage().isEmpty()) {
+                try (DiskFile file = disk.open(report.file())) {
+                    file.truncate(JournalFile.HEADER_BYTES + report.bytes());
+                }
+            }
+        }
+    }
+
     @Override
     void processQueue() {
         while (true) {
@@ -131,7 +150,7 @@ public final class FileJournal extends QueuedJournal {
         List<Runnable> completions;
         try {
             if (!files.ensureSpaceFor(groupCommit.blockBytes(), nextIndex)) {
-                fail(groupCommit, JournalErrors.diskFull(config.fileBytes()));
+                fail(groupCommit, JournalErrors.diskFull());
                 return;
             }
             completions = groupCommit.isPlaced() ? placeAndPersist(groupCommit) : persistAndApply(groupCommit);

@@ -1,8 +1,8 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.codec.CommandCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

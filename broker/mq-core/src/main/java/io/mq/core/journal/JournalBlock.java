@@ -1,7 +1,7 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
+import io.mq.core.command.codec.CommandCodec;
 import io.mq.core.file.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

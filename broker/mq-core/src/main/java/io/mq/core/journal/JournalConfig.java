@@ -3,7 +3,7 @@ package io.mq.core.journal;
 /**
  * The size limits of a {@link FileJournal}, in bytes.
  *
- * @param fileBytes the size of each preallocated file
+ * @param fileBytes the size of each preallocated file, if the disk has enough space
  * @param groupCommitBytesMax the maximum size of a group commit, unless a single command is larger
  * @param queueBytesMax the maximum total size of the queued commands; further commands are refused
  * @param placedBytesMin if a group commit appends at least this much to a partition, the batches are fsynced into the

@@ -4,7 +4,6 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +21,11 @@ final class JournalDirectory {
     private static final String JOURNAL = ".journal";
     private static final String SPARE = ".spare";
 
-    /**
-     * The size of one write during preallocation. Linux caches a file in units (folios) as large as the writes that
-     * created them, and each later write and fsync walks over all blocks of its folio.
-     */
-    private static final int ZEROS_BYTES = 64 << 10;
+    /** Enough for the header, the marks and a few small commands. */
+    private static final int FILE_BYTES_MIN = 2 * JournalFile.HEADER_BYTES;
+
+    /** The space that preallocation leaves for a checkpoint, without which no journal file is ever released. */
+    private static final long CHECKPOINT_BYTES = 32 << 20;
 
     private final Disk disk;
     private final Path directory;
@@ -51,7 +50,7 @@ final class JournalDirectory {
      */
     JournalFile prepare(long sequence) throws IOException {
         Path spare = directory.resolve(NumberedFile.name(sequence, SPARE));
-        List<Path> spares = withSuffix(disk, directory, SPARE);
+        List<Path> spares = spareFiles(disk, directory);
         if (!spares.isEmpty()) {
             spare = spares.get(0);
         }
@@ -65,15 +64,19 @@ final class JournalDirectory {
         return JournalFile.open(disk, named, sequence);
     }
 
+    /** On a nearly full disk, the file stays smaller than configured. */
     private void preallocate(DiskFile file) throws IOException {
-        ByteBuffer zeros = ByteBuffer.allocate(Math.min(ZEROS_BYTES, fileBytes));
         if (file.size() > fileBytes) {
             file.truncate(fileBytes);
         }
-        for (long at = file.size(); at < fileBytes; at += zeros.limit()) {
-            zeros.clear().limit((int) Math.min(zeros.capacity(), fileBytes - at));
-            file.writeFully(zeros, at);
-        }
+        long usableBytes = usableBytes();
+        // The half includes the file's present size, or each recycling would take another half of the rest.
+        long bytes = Math.max(file.size() + Math.min(fileBytes, usableBytes - CHECKPOINT_BYTES), usableBytes / 2);
+        JournalFile.extend(file, (int) Math.min(fileBytes, Math.max(FILE_BYTES_MIN, bytes)));
+    }
+
+    static List<Path> spareFiles(Disk disk, Path directory) throws IOException {
+        return withSuffix(disk, directory, SPARE);
     }
 
     /** Durably renames a journal file to a spare file. */
@@ -85,7 +88,7 @@ final class JournalDirectory {
 
     /** Deletes the oldest spare files until at most {@code count} remain. */
     void trimSpares(int count) throws IOException {
-        List<Path> spares = new ArrayList<>(withSuffix(disk, directory, SPARE));
+        List<Path> spares = new ArrayList<>(spareFiles(disk, directory));
         while (spares.size() > count) {
             disk.delete(spares.remove(0));
         }

@@ -33,11 +33,8 @@ public final class JournalErrors {
                 .retryAfter(QUEUE_FULL_RETRY);
     }
 
-    static BrokerException diskFull(int fileBytes) {
-        return BrokerException.of(
-                        Reason.DISK_FULL,
-                        "the disk has no room for another journal file of %d bytes; free some space"
-                                .formatted(fileBytes))
+    static BrokerException diskFull() {
+        return BrokerException.of(Reason.DISK_FULL, "the disk has no room for another journal file; free some space")
                 .retryAfter(DISK_FULL_RETRY);
     }
 

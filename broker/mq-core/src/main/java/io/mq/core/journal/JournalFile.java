@@ -3,6 +3,7 @@ package io.mq.core.journal;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.file.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,11 +36,17 @@ final class JournalFile implements Closeable {
     private static final int MAGIC = 'M' | 'Q' << 8 | 'F' << 16 | 1 << 24;
     private static final int CHECKED_BYTES = 24;
 
+    /**
+     * The size of one write during preallocation. Linux caches a file in units (folios) as large as the writes that
+     * created them, and each later write and fsync walks over all blocks of its folio.
+     */
+    private static final int ZEROS_BYTES = 64 << 10;
+
     private final Path path;
     private final DiskFile file;
     private final long sequence;
     private final long salt;
-    private final int capacity;
+    private int capacity;
 
     /** The file position at which the next block is written. */
     private int position = HEADER_BYTES;
@@ -50,6 +57,15 @@ final class JournalFile implements Closeable {
         this.sequence = sequence;
         this.salt = salt;
         this.capacity = capacity;
+    }
+
+    /** Appends zeros until the file has the given size. */
+    static void extend(DiskFile file, int bytes) throws IOException {
+        ByteBuffer zeros = ByteBuffer.allocate(Math.min(ZEROS_BYTES, bytes));
+        for (long at = file.size(); at < bytes; at += zeros.limit()) {
+            zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
+            file.writeFully(zeros, at);
+        }
     }
 
     /** Writes and fsyncs a new header. The file must be preallocated, and must not have its final name yet. */
@@ -119,6 +135,27 @@ final class JournalFile implements Closeable {
     /** Returns whether the file has space for a block of this size plus the end marker. */
     boolean hasSpaceFor(int blockBytes) {
         return position + blockBytes + JournalBlock.HEADER_BYTES <= capacity;
+    }
+
+    /**
+     * Enlarges an unused file, if it is too small for a block of this size and both markers.
+     *
+     * @return false if the disk is full
+     */
+    boolean tryFit(int blockBytes) throws IOException {
+        int bytes = HEADER_BYTES + blockBytes + 2 * JournalBlock.HEADER_BYTES;
+        if (bytes <= capacity) {
+            return true;
+        }
+        try {
+            extend(file, bytes);
+        } catch (DiskFullException e) {
+            file.truncate(capacity);
+            return false;
+        }
+        file.force();
+        capacity = bytes;
+        return true;
     }
 
     /** Writes a block without fsyncing it. */

@@ -127,7 +127,7 @@ final class JournalFiles implements Closeable {
             return true;
         }
         Optional<JournalFile> next = takePrepared();
-        if (next.isEmpty()) {
+        if (next.isEmpty() || !next.get().tryFit(blockBytes)) {
             return false;
         }
         current.append(JournalBlock.mark(current.salt(), nextIndex, JournalBlock.END));

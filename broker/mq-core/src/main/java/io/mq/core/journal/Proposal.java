@@ -1,19 +1,15 @@
 package io.mq.core.journal;
 
-import io.mq.core.command.AppendCommand;
+import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
-import io.mq.core.command.CopyMessagesCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.ScheduleCommand;
 import io.mq.core.command.StateMachine;
-import io.mq.core.command.TransactCommand;
 import io.mq.core.error.BrokerException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -64,10 +60,10 @@ public final class Proposal {
         return entry.limit();
     }
 
-    /** Returns whether every command in this proposal has one of the given types. */
-    public boolean hasOnly(Set<CommandType> types) {
+    /** Returns whether every command in this proposal has the given proposer. */
+    public boolean hasOnly(CommandType.Proposer proposer) {
         return groupCommit.entries().stream()
-                .allMatch(each -> types.contains(each.command().type()));
+                .allMatch(each -> each.command().type().proposer() == proposer);
     }
 
     /** Returns whether an {@linkplain #entry entry} contains new messages, or is damaged. Decodes the whole entry. */
@@ -82,13 +78,8 @@ public final class Proposal {
     }
 
     private static boolean carriesMessages(Command<?> command) {
-        return command instanceof AppendCommand
-                || command instanceof ScheduleCommand
-                || command instanceof CopyMessagesCommand
-                || (command instanceof TransactCommand transact
-                        && !transact.parts().batches().isEmpty())
-                || (command instanceof PrepareCommand prepare
-                        && !prepare.parts().batches().isEmpty());
+        CommandTraits traits = command.traits();
+        return traits.carries(CarriedBatch.Content.PUBLISHED) || traits.carries(CarriedBatch.Content.COPIED);
     }
 
     int commands() {

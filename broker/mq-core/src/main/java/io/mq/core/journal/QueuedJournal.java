@@ -1,9 +1,9 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
+import io.mq.core.command.codec.CommandCodec;
 import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public abstract class QueuedJournal implements Journal {
 
     /** Returns the minimum {@linkplain io.mq.core.command.FeatureLevels feature level} required to journal a command. */
     int levelOf(Command<?> command) {
-        return command.type().level();
+        return command.requiredLevel();
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class Expiry {
 
     /** Returns the expiry time based only on the topic's TTL. */
     public static long of(Topic topic, long appendTimeMillis) {
-        Duration ttl = topic.config().lifetime().ttl().orElse(Duration.ZERO);
+        Duration ttl = topic.config().get(TopicSetting.TTL).orElse(Duration.ZERO);
         return ttl.isZero() ? NEVER : appendTimeMillis + ttl.toMillis();
     }
 

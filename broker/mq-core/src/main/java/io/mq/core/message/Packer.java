@@ -80,7 +80,40 @@ public final class Packer {
     }
 
     public Packer add(ByteBuffer bytes) {
-        add(bytes.remaining());
+        return add(bytes.remaining()).addRaw(bytes);
+    }
+
+    public Packer addInt8(byte number) {
+        if (target == null) {
+            size += Byte.BYTES;
+        } else {
+            target.put(number);
+        }
+        return this;
+    }
+
+    /** Adds four bytes in the target's byte order. */
+    public Packer addInt32(int number) {
+        if (target == null) {
+            size += Integer.BYTES;
+        } else {
+            target.putInt(number);
+        }
+        return this;
+    }
+
+    /** Adds eight bytes in the target's byte order. */
+    public Packer addInt64(long number) {
+        if (target == null) {
+            size += Long.BYTES;
+        } else {
+            target.putLong(number);
+        }
+        return this;
+    }
+
+    /** Adds bytes without their length. */
+    public Packer addRaw(ByteBuffer bytes) {
         if (target == null) {
             size += bytes.remaining();
         } else {

@@ -56,6 +56,20 @@ public record TieredSegment(
         }
     }
 
+    /**
+     * Returns the row for a segment that is too damaged to upload. It has no object, and every node keeps its file. The
+     * row keeps the tiered part contiguous, so that later segments can follow. Needs feature level 9.
+     */
+    public static TieredSegment skipped(PartitionId partition, long base, long end, int bytes, long maxTimeMillis) {
+        // It counts as encrypted, because it puts no plaintext into the store.
+        return new TieredSegment(partition, base, end, bytes, maxTimeMillis + 1, maxTimeMillis, true, 0);
+    }
+
+    /** Returns whether this row is from {@link #skipped}. No real segment starts after its latest time. */
+    public boolean isSkipped() {
+        return firstTimeMillis > maxTimeMillis;
+    }
+
     /** Returns the object's name within its history. */
     public String objectName() {
         return String.format(

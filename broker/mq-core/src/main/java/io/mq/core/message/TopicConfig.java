@@ -1,40 +1,31 @@
 package io.mq.core.message;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The per-topic configuration overrides. An empty setting follows the broker's default, even if the default changes
- * later.
- *
- * @param retention the minimum time that a message is kept, in whole milliseconds; {@link #FOREVER} for no limit
- * @param retentionBytes the minimum number of stored bytes that each partition keeps; {@link #UNLIMITED} for no limit
- * @param messageBytesMax the maximum size of a message, counting its key, payload and headers
- * @param validateCompressed whether a compressed batch is decompressed and validated before it is stored
+ * later. Immutable. {@link TopicSetting} declares the settings.
  */
-public record TopicConfig(
-        Optional<Duration> retention,
-        OptionalLong retentionBytes,
-        OptionalInt messageBytesMax,
-        Optional<Boolean> validateCompressed,
-        Lifetime lifetime) {
+public final class TopicConfig {
 
     public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
     public static final long UNLIMITED = Long.MAX_VALUE;
-    public static final TopicConfig DEFAULTS =
-            new TopicConfig(Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
+    public static final TopicConfig DEFAULTS = new TopicConfig(new TreeMap<>());
 
-    public TopicConfig {
-        require("retention", retention.isEmpty() || isValidRetention(retention.get()), "be from 1 ms to 2^63-1 ms");
-        // Truncate to milliseconds, as the journal does, so that the value is the same after a restart.
-        retention = retention.map(given -> Duration.ofMillis(given.toMillis()));
-        require("retention_bytes", retentionBytes.isEmpty() || retentionBytes.getAsLong() > 0, "be positive");
-        require("message_bytes_max", messageBytesMax.isEmpty() || messageBytesMax.getAsInt() > 0, "be positive");
+    /** The checked values, by the tags of their settings. */
+    private final SortedMap<Integer, Object> values;
+
+    private TopicConfig(SortedMap<Integer, Object> values) {
+        this.values = values;
     }
 
     public TopicConfig(
@@ -42,7 +33,15 @@ public record TopicConfig(
             OptionalLong retentionBytes,
             OptionalInt messageBytesMax,
             Optional<Boolean> validateCompressed) {
-        this(retention, retentionBytes, messageBytesMax, validateCompressed, Lifetime.UNSET);
+        this(DEFAULTS.withOptional(TopicSetting.RETENTION, retention)
+                .withOptional(
+                        TopicSetting.RETENTION_BYTES,
+                        retentionBytes.stream().boxed().findAny())
+                .withOptional(
+                        TopicSetting.MESSAGE_BYTES_MAX,
+                        messageBytesMax.stream().boxed().findAny())
+                .withOptional(TopicSetting.VALIDATE_COMPRESSED, validateCompressed)
+                .values);
     }
 
     /** Creates a configuration from a client's request, in which a retention of zero means no limit. */
@@ -58,49 +57,116 @@ public record TopicConfig(
                 validateCompressed);
     }
 
+    public <T> Optional<T> get(TopicSetting<T> setting) {
+        return Optional.ofNullable(setting.cast(values.get(setting.tag())));
+    }
+
+    public Optional<Duration> retention() {
+        return get(TopicSetting.RETENTION);
+    }
+
+    public OptionalLong retentionBytes() {
+        return get(TopicSetting.RETENTION_BYTES).map(OptionalLong::of).orElse(OptionalLong.empty());
+    }
+
+    public OptionalInt messageBytesMax() {
+        return get(TopicSetting.MESSAGE_BYTES_MAX).map(OptionalInt::of).orElse(OptionalInt.empty());
+    }
+
+    public Optional<Boolean> validateCompressed() {
+        return get(TopicSetting.VALIDATE_COMPRESSED);
+    }
+
+    public Optional<Duration> localRetention() {
+        return get(TopicSetting.LOCAL_RETENTION);
+    }
+
     /** Returns the retention time as reported to clients, with zero for no limit. */
     public Optional<Duration> shownRetention() {
-        return retention.map(age -> age.equals(FOREVER) ? Duration.ZERO : age);
+        return retention().map(age -> age.equals(FOREVER) ? Duration.ZERO : age);
     }
 
     /** Returns the retention size as reported to clients, with zero for no limit. */
     public OptionalLong shownRetentionBytes() {
-        return retentionBytes.equals(OptionalLong.of(UNLIMITED)) ? OptionalLong.of(0) : retentionBytes;
+        return retentionBytes().equals(OptionalLong.of(UNLIMITED)) ? OptionalLong.of(0) : retentionBytes();
     }
 
-    private static boolean isValidRetention(Duration retention) {
-        return retention.compareTo(Duration.ofMillis(1)) >= 0 && retention.compareTo(FOREVER) <= 0;
+    public boolean isEmpty() {
+        return values.isEmpty();
     }
 
-    /** Returns a copy in which the settings present in {@code change} replace the current settings. */
+    /** Returns the highest feature level of the settings that are present, or 0 if there are none. */
+    public int level() {
+        return values.keySet().stream()
+                .mapToInt(tag -> TopicSetting.of(tag).level())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns a copy with the given value, or throws a {@link BrokerException} if the value is invalid. */
+    public <T> TopicConfig with(TopicSetting<T> setting, T value) {
+        return edited(copy -> copy.put(setting.tag(), setting.checked(value)));
+    }
+
+    /** Applies a requested change: like {@link #plus}, but a local retention of {@link #FOREVER} is removed. */
     public TopicConfig with(TopicConfig change) {
-        return new TopicConfig(
-                change.retention.or(() -> retention),
-                change.retentionBytes.isPresent() ? change.retentionBytes : retentionBytes,
-                change.messageBytesMax.isPresent() ? change.messageBytesMax : messageBytesMax,
-                change.validateCompressed.or(() -> validateCompressed),
-                lifetime.with(change.lifetime));
+        return plus(change).edited(copy -> copy.remove(TopicSetting.LOCAL_RETENTION.tag(), FOREVER));
     }
 
-    public TopicConfig withLifetime(Lifetime other) {
-        return new TopicConfig(retention, retentionBytes, messageBytesMax, validateCompressed, other);
+    /** Returns a copy with the given value, or without the setting if the value is empty. */
+    public <T> TopicConfig withOptional(TopicSetting<T> setting, Optional<T> value) {
+        return value.isPresent() ? with(setting, value.get()) : edited(copy -> copy.remove(setting.tag()));
     }
 
-    /** Returns how long the nodes keep an uploaded segment, or empty if the topic's segments are not uploaded. */
-    public Optional<Duration> localRetention() {
-        return lifetime.localRetention();
-    }
-
-    /** Returns a copy with the given local retention. In a change, {@link #FOREVER} removes the setting. */
     public TopicConfig withLocalRetention(Duration span) {
-        return withLifetime(
-                new Lifetime(lifetime.ttl(), lifetime.keepUnsettled(), Optional.of(span), lifetime.deleteSettled()));
+        return with(TopicSetting.LOCAL_RETENTION, span);
     }
 
-    private static void require(String field, boolean condition, String rule) {
-        if (!condition) {
-            throw BrokerException.of(
-                    Reason.INVALID_FIELD, "config." + field + " must " + rule, Map.of("field", "config." + field));
+    /** Returns a copy in which the settings present in {@code other} replace the current settings. */
+    public TopicConfig plus(TopicConfig other) {
+        return edited(copy -> copy.putAll(other.values));
+    }
+
+    public TopicConfig only(Predicate<TopicSetting<?>> isKept) {
+        return edited(copy -> copy.keySet().removeIf(tag -> !isKept.test(TopicSetting.of(tag))));
+    }
+
+    private TopicConfig edited(Consumer<SortedMap<Integer, Object>> edit) {
+        SortedMap<Integer, Object> copy = new TreeMap<>(values);
+        edit.accept(copy);
+        return new TopicConfig(copy);
+    }
+
+    /** Writes the number of settings that are present, and then the tag and value of each, by ascending tag. */
+    public void pack(Packer out) {
+        out.add(values.size());
+        values.forEach((tag, value) -> TopicSetting.of(tag).pack(out, value));
+    }
+
+    /** Reads tagged settings. An unknown tag is an error, because a replica that skipped it would diverge. */
+    public static TopicConfig unpack(Unpacker in) {
+        SortedMap<Integer, Object> values = new TreeMap<>();
+        for (int rest = in.nextInt(); rest > 0; rest--) {
+            int tag = in.nextInt();
+            values.put(tag, TopicSetting.of(tag).unpackValue(in));
         }
+        return new TopicConfig(values);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof TopicConfig that && values.equals(that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return values.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(", ", "TopicConfig[", "]");
+        values.forEach((tag, value) -> text.add(TopicSetting.of(tag).name() + "=" + value));
+        return text.toString();
     }
 }

@@ -3,6 +3,7 @@ package io.mq.core.objectstore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.UnaryOperator;
 
 /**
  * A store of immutable objects, such as an S3 bucket or a directory. Keys are relative paths; see {@link History}.
@@ -23,6 +24,27 @@ public interface ObjectStore extends Closeable {
     @FunctionalInterface
     interface Content {
         InputStream open() throws IOException;
+
+        /** Opens the same bytes for a pass that sends nothing, so no rate limit or progress report should apply. */
+        default InputStream openForChecksum() throws IOException {
+            return open();
+        }
+
+        /** Returns content that passes through a filter while it is sent, but not while its checksum is computed. */
+        default Content sentThrough(UnaryOperator<InputStream> filter) {
+            Content source = this;
+            return new Content() {
+                @Override
+                public InputStream open() throws IOException {
+                    return filter.apply(source.open());
+                }
+
+                @Override
+                public InputStream openForChecksum() throws IOException {
+                    return source.openForChecksum();
+                }
+            };
+        }
     }
 
     /** Receives the objects of a listing. */

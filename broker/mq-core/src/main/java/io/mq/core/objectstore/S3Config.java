@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * The settings of an S3 store. Errors never quote a URL, because it may contain credentials.
  *
  * @param prefix precedes every key; empty, or ends in a slash
- * @param keys the credentials, unless there is a {@code credentialsFile}
+ * @param encryption the value of the header {@code x-amz-server-side-encryption}
  */
 public record S3Config(
         String bucket,
@@ -23,8 +23,9 @@ public record S3Config(
         URI endpoint,
         String region,
         boolean isPathStyle,
-        Keys keys,
-        Optional<Path> credentialsFile,
+        Credentials credentials,
+        Optional<String> encryption,
+        Optional<String> kmsKeyId,
         Optional<Path> caFile,
         Duration timeout) {
 
@@ -35,8 +36,22 @@ public record S3Config(
         ObjectStore open(S3Config config);
     }
 
+    /** Where the keys come from. */
+    public sealed interface Credentials {}
+
+    /** A file with keys, which may change. */
+    public record KeyFile(Path path) implements Credentials {}
+
+    /** A role whose keys the Security Token Service issues in exchange for the platform's token. */
+    public record WebIdentity(URI stsEndpoint) implements Credentials {}
+
+    /** A role whose keys the container platform's agent serves. */
+    public record Container() implements Credentials {}
+
     /** S3 credentials. An absent value is an empty string. */
-    public record Keys(String accessKey, String secretKey, String sessionToken) {
+    public record Keys(String accessKey, String secretKey, String sessionToken) implements Credentials {
+
+        public static final Keys NONE = new Keys("", "", "");
 
         /** Returns whether both keys are present, and the values that are sent in HTTP headers are valid there. */
         public boolean isValid() {
@@ -62,18 +77,23 @@ public record S3Config(
         return new S3Config(
                 url.group(1),
                 (url.group(2) + "/").replaceAll("/+", "/").substring(1),
-                parseEndpoint(configuration.get(StoreSettings.ENDPOINT)),
+                parseEndpoint(
+                        configuration.get(StoreSettings.ENDPOINT),
+                        "an s3: store needs mq.store.endpoint (--store-endpoint), an http or https URL without credentials, such as https://s3.eu-west-1.amazonaws.com"),
                 configuration.get(StoreSettings.REGION),
                 configuration.get(StoreSettings.PATH_STYLE),
-                readKeys(configuration),
-                configuration.get(StoreSettings.CREDENTIALS_FILE),
+                readCredentials(configuration),
+                switch (configuration.get(StoreSettings.SERVER_SIDE_ENCRYPTION)) {
+                    case "sse-s3" -> Optional.of("AES256");
+                    case "sse-kms" -> Optional.of("aws:kms");
+                    default -> Optional.empty();
+                },
+                readKmsKeyId(configuration),
                 configuration.get(StoreSettings.CA_FILE),
                 configuration.get(StoreSettings.TIMEOUT));
     }
 
-    private static URI parseEndpoint(String text) {
-        String expected =
-                "an s3: store needs mq.store.endpoint (--store-endpoint), an http or https URL without credentials, such as https://s3.eu-west-1.amazonaws.com";
+    private static URI parseEndpoint(String text, String expected) {
         if (!text.matches("https?://[^/@?#][^@?#]*")) {
             throw StoreConfig.invalid(expected);
         }
@@ -84,17 +104,44 @@ public record S3Config(
         }
     }
 
-    private static Keys readKeys(Configuration configuration) {
+    private static Optional<String> readKmsKeyId(Configuration configuration) {
+        String id = configuration.get(StoreSettings.KMS_KEY_ID);
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!id.matches("\\p{Graph}+")
+                || !configuration.get(StoreSettings.SERVER_SIDE_ENCRYPTION).equals("sse-kms")) {
+            throw StoreConfig.invalid(
+                    "mq.store.kms-key-id must have no spaces, and needs mq.store.server-side-encryption=sse-kms");
+        }
+        return Optional.of(id);
+    }
+
+    private static Credentials readCredentials(Configuration configuration) {
         Keys keys = new Keys(
                 configuration.get(StoreSettings.ACCESS_KEY),
                 configuration.get(StoreSettings.SECRET_KEY),
                 configuration.get(StoreSettings.SESSION_TOKEN));
-        boolean hasFile = configuration.get(StoreSettings.CREDENTIALS_FILE).isPresent();
-        if (hasFile ? !keys.equals(new Keys("", "", "")) : !keys.isValid()) {
-            throw StoreConfig.invalid(
-                    "an s3: store needs either mq.store.credentials-file, or mq.store.access-key and mq.store.secret-key without spaces; mq does not read AWS_* variables, profiles or instance roles");
+        Optional<Path> file = configuration.get(StoreSettings.CREDENTIALS_FILE);
+        String source = configuration.get(StoreSettings.CREDENTIALS_SOURCE);
+        if (source.equals("keys")) {
+            if (file.isPresent() ? !keys.equals(Keys.NONE) : !keys.isValid()) {
+                throw StoreConfig.invalid(
+                        "an s3: store needs either mq.store.credentials-file, or mq.store.access-key and mq.store.secret-key without spaces; to use the role of a pod or container, set mq.store.credentials-source");
+            }
+            return file.isPresent() ? new KeyFile(file.get()) : keys;
         }
-        return keys;
+        if (file.isPresent() || !keys.equals(Keys.NONE)) {
+            throw StoreConfig.invalid(
+                    "mq.store.credentials-source=%s cannot be combined with keys or mq.store.credentials-file; remove one of them"
+                            .formatted(source));
+        }
+        return source.equals("container")
+                ? new Container()
+                : new WebIdentity(
+                        parseEndpoint(
+                                configuration.get(StoreSettings.STS_ENDPOINT),
+                                "web-identity needs mq.store.sts-endpoint, an http or https URL without credentials, such as https://sts.eu-west-1.amazonaws.com"));
     }
 
     ObjectStore open() {

@@ -2,8 +2,10 @@ package io.mq.core.objectstore;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Refers to an object, with the size and checksum that its content must have.
@@ -24,6 +26,31 @@ public record StoredObject(String name, long bytes, int crc) {
     /** Names an object after its checksum, so that an upload never replaces an object with different content. */
     public static StoredObject named(String stem, long bytes, int crc) {
         return new StoredObject("%s-%08x".formatted(stem, crc), bytes, crc);
+    }
+
+    /** Returns whether some content has this object's size and checksum. */
+    public boolean matches(ObjectStore.Content content) throws IOException {
+        CRC32C found = new CRC32C();
+        try (InputStream in = new CheckedInputStream(content.open(), found)) {
+            return in.transferTo(OutputStream.nullOutputStream()) == bytes && (int) found.getValue() == crc;
+        }
+    }
+
+    /** Stores the object. Fails without changing the store if the content has another size or checksum. */
+    public void upload(ObjectStore store, History history, ObjectStore.Content content) throws IOException {
+        store.put(history.key(name), bytes, content.sentThrough(in -> new CheckedInputStream(in, new CRC32C()) {
+            private long position;
+
+            @Override
+            public int read(byte[] target, int from, int length) throws IOException {
+                int count = super.read(target, from, length);
+                position += Math.max(0, count);
+                if (position == bytes && (int) getChecksum().getValue() != crc) {
+                    throw new IOException("the source of %s does not match its checksum".formatted(name));
+                }
+                return count;
+            }
+        }));
     }
 
     /**

@@ -4,11 +4,11 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
-import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.read.ReadResult;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class Browser {
     private static final long SCANNED_BYTES_MAX = 16 << 20;
 
     /** The placeholder that is listed instead of a damaged record. */
-    private static final Record DAMAGED =
+    static final Record DAMAGED =
             new Record(Optional.empty(), ByteBuffer.allocate(0), List.of(new Record.Header("mq.damaged", "true")));
 
     private final QueueContext context;
@@ -84,7 +84,7 @@ final class Browser {
                     }
                     examine(backlog, item);
                     // The queue may have read further messages in the meantime.
-                    next = Math.max(next, item.offset() + 1);
+                    next = Math.max(next, item.end());
                 }
                 return !isWaiting || tryAddUnread(backlog, Math.max(from, next));
             } catch (SegmentNotCachedException miss) {
@@ -105,6 +105,7 @@ final class Browser {
                 Optional<Item> item = context.intake().preview(topic, backlog, at);
                 if (item.isPresent()) {
                     examine(backlog, item.get());
+                    at = item.get().end() - 1;
                 } else {
                     scannedBytes += content(new Place(backlog.id().partition(), at))
                             .map(RecordCodec::weightOf)
@@ -173,12 +174,8 @@ final class Browser {
 
     /** Reads a record as listings show it, and searches see it. */
     static Optional<Record> content(QueueContext context, Topic topic, Place place) {
-        try {
-            return context.records().content(topic, place);
-        } catch (BrokerException e) {
-            DamagedRecords.requireDamage(e);
-            return Optional.of(DAMAGED);
-        }
+        ReadResult<Record> content = context.records().content(topic, place);
+        return content.isDamaged() ? Optional.of(DAMAGED) : content.orEmpty();
     }
 
     private static int sizeOf(ListedMessage listed) {

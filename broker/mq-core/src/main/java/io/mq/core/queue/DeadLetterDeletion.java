@@ -3,7 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.AdvanceLogStartCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
@@ -104,14 +104,16 @@ final class DeadLetterDeletion {
             return CompletableFuture.completedFuture(null);
         }
         return copier.keep(origin, backlog, log, newStart)
+                .exceptionallyCompose(failure ->
+                        failIfDamaged(before.get(0)).thenCompose(sound -> CompletableFuture.failedFuture(failure)))
                 .thenCompose(isCopied -> isCopied || !before.equals(backlog.recordsToCopy(log, newStart, 1))
                         ? copy(backlog)
                         : failIfDamaged(before.get(0)));
     }
 
     /**
-     * Fails the topic's deletion if the record could not be copied because it is damaged. The message is not dropped
-     * automatically, because an operator may be able to restore it from another replica or a backup.
+     * Fails the topic's deletion if the record could not be copied because it is damaged. The message is dropped only
+     * once it is {@linkplain StoredRecords#isLost lost}, because it may still be repaired.
      */
     private CompletableFuture<Void> failIfDamaged(Item uncopied) {
         if (context.records().damaged().find(uncopied.content()).isEmpty()) {
@@ -129,8 +131,16 @@ final class DeadLetterDeletion {
                 .filter(backlog -> backlog.count(Status.DEAD_LETTERED) > 0)
                 .map(this::logOf)
                 .distinct()
-                .map(log ->
-                        context.host().submit(deadLetters, log.partition(), new AdvanceLogStartCommand(log, newStart)))
+                .map(log -> context.host()
+                        .deletions()
+                        .submitRequested(
+                                "the dead letters in partition %d of topic '%s'"
+                                        .formatted(log.partition(), deadLetters.name()),
+                                () -> context.host()
+                                        .submit(
+                                                deadLetters,
+                                                log.partition(),
+                                                new AdvanceLogStartCommand(log, newStart))))
                 .toList());
     }
 

@@ -3,13 +3,13 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -20,6 +20,7 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.LeasePlanner.Proposal;
 import io.mq.core.queue.Member.MemberCredit;
+import io.mq.core.read.ReadResult;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -412,36 +413,45 @@ final class Dispatcher {
 
     private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
         try {
-            requireFirstReadyDownloaded(offer);
+            Optional<SegmentNotCachedException> miss = findDownloadOfFirstReady(offer);
+            if (miss.isPresent()) {
+                return CompletableFuture.failedFuture(miss.get());
+            }
             int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
             int readAhead = context.memory().mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED;
             int wanted = Math.min(offer.unread, Math.max(missing, readAhead));
             Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
                     topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
             boolean hasOtherWork = offer.backlogSummary.ready() > 0 || offer.backlogSummary.isDue();
-            return missing > 0 && wanted > 0
-                    ? context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, hasOtherWork, submit)
-                    : submit.apply(Admission.NONE);
-        } catch (BrokerException | SegmentNotCachedException e) {
+            if (missing <= 0 || wanted <= 0) {
+                return submit.apply(Admission.NONE);
+            }
+            ReadResult<CompletableFuture<List<List<Granted>>>> admitted =
+                    context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, hasOtherWork, submit);
+            return admitted instanceof ReadResult.Downloading<?> downloading
+                    ? CompletableFuture.failedFuture(downloading.miss())
+                    : admitted.orThrow();
+        } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     /**
-     * Throws {@link SegmentNotCachedException} if the first ready message must be downloaded. Finding that message can
+     * Returns the download that the first ready message needs, if it needs one. Finding that message can
      * scan the backlog, so a partition without tiered segments is checked only after a cache miss. For a redriven
      * message stored in a tiered dead-letter topic, the first miss therefore occurs in {@link #deliver}.
      */
-    private void requireFirstReadyDownloaded(Offer offer) {
+    private Optional<SegmentNotCachedException> findDownloadOfFirstReady(Offer offer) {
         boolean isTiered = context.state()
                 .log(offer.queue.partition())
                 .filter(log -> log.tier().bytes() > 0)
                 .isPresent();
-        if (isTiered || offer.source.download != null) {
-            backlog(offer.queue)
-                    .ifPresent(backlog -> backlog.list(Status.READY, 0, 1)
-                            .forEach(first -> context.records().requireDownloaded(first.content())));
+        if (!isTiered && offer.source.download == null) {
+            return Optional.empty();
         }
+        return backlog(offer.queue)
+                .flatMap(backlog -> backlog.list(Status.READY, 0, 1).stream().findFirst())
+                .flatMap(first -> context.records().findDownload(first.content()));
     }
 
     private Optional<Backlog> backlog(QueueId queue) {
@@ -461,20 +471,21 @@ final class Dispatcher {
             context.settleInBackground(topic, share.queue(), share.released());
             return;
         }
-        try {
-            if (!share.granted().isEmpty()) {
-                // A command can run out of messages. Put this member behind those that got none.
-                moveToBack(member);
-                // The check before the lease covered neither later shares nor messages whose delay has just ended.
-                context.records().requireDownloaded(share.granted().get(0).content());
-            }
+        Optional<SegmentNotCachedException> miss = Optional.empty();
+        if (!share.granted().isEmpty()) {
+            // A command can run out of messages. Put this member behind those that got none.
+            moveToBack(member);
+            // The check before the lease covered neither later shares nor messages whose delay has just ended.
+            miss = context.records().findDownload(share.granted().get(0).content());
+        }
+        if (miss.isEmpty()) {
             member.leased(topic, withoutDamaged(share));
-        } catch (SegmentNotCachedException miss) {
+        } else {
             BacklogSummary summary = backlog(offer.queue)
                     .map(backlog -> backlog.summary(
                             context.now(), context.state().settings(group).retries()))
                     .orElse(offer.backlogSummary);
-            awaitDownload(offer.source, miss, summary, context.settle(topic, offer.queue, share.released()));
+            awaitDownload(offer.source, miss.get(), summary, context.settle(topic, offer.queue, share.released()));
         }
     }
 

@@ -2,18 +2,21 @@ package io.mq.core.queue;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.core.command.StoreDueTimesCommand;
-import io.mq.core.command.UnscheduleCommand;
-import io.mq.core.command.UnscheduleCommand.NextDue;
-import io.mq.core.error.BrokerException;
+import io.mq.core.command.queue.StoreDueTimesCommand;
+import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.queue.UnscheduleCommand.NextDue;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.ScheduleId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
-import io.mq.core.state.DelayIndex;
-import io.mq.core.state.DelayIndex.PageView;
+import io.mq.core.read.ReadResult;
+import io.mq.core.state.queue.DelayIndex;
+import io.mq.core.state.queue.DelayIndex.PageView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Appends one batch of scheduled messages to their partition once they are due. The messages are ordered by due time,
@@ -37,6 +41,8 @@ final class DueMessages {
      * number of pages that one call writes for one index.
      */
     private static final int PAGES_MAX = 64;
+
+    private static final int SEARCH_WAIT_SECONDS = 1;
 
     private final QueueContext context;
     private final Topic topic;
@@ -56,6 +62,7 @@ final class DueMessages {
     private final List<Cursor> opened = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
     private final List<Record> records = new ArrayList<>();
+    private final List<Place> lost = new ArrayList<>();
     private long bytes;
 
     /** Iterates over the waiting messages of one page in order of due time. */
@@ -104,6 +111,14 @@ final class DueMessages {
             delayIndex.due(now).forEach(page -> earliestFirst.add(new Cursor(page)));
         }
         gather();
+        if (!lost.isEmpty()) {
+            // The other due messages must not wait for a slow store. The drop continues in the background.
+            return context.host()
+                    .searchAgain(List.copyOf(lost))
+                    .thenCompose(searched -> dropLost())
+                    .copy()
+                    .completeOnTimeout(true, SEARCH_WAIT_SECONDS, TimeUnit.SECONDS);
+        }
         List<NextDue> pages = opened.stream()
                 .filter(cursor -> cursor.page.stored().isPresent())
                 .map(cursor -> new NextDue(cursor.page.log(), cursor.page.number(), nextCheckAt(cursor)))
@@ -111,12 +126,36 @@ final class DueMessages {
         if (!places.isEmpty() || !pages.isEmpty()) {
             Optional<RecordBatch> batch = records.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(context.host().storable(topic, partition, records));
+                    : Optional.of(context.host().storableInReserve(topic, partition, records));
             commands.add(context.submit(
                     topic, partition.partition(), new UnscheduleCommand(partition, places, batch, pages)));
         }
         return QueueContext.all(commands)
                 .thenApply(done -> !done.isEmpty() && context.host().leads(topic, partition.partition()));
+    }
+
+    private CompletableFuture<Boolean> dropLost() {
+        lost.removeIf(place -> !context.records().isLost(place));
+        if (lost.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        UnscheduleCommand cancel = new UnscheduleCommand(partition, lost, Optional.empty(), List.of());
+        return context.host()
+                .deletions()
+                .trySubmit(lossFrom(lost.get(0)), () -> context.submit(topic, partition.partition(), cancel));
+    }
+
+    private Deletion lossFrom(Place first) {
+        String what = "%d scheduled messages of topic '%s', starting with %s"
+                .formatted(lost.size(), topic.name(), ScheduleId.of(first));
+        return Deletion.inTopic(DeletionReason.LOST, topic, what);
+    }
+
+    /** A scheduled message keeps all later ones on the disk, so a lost one is dropped when that space is needed. */
+    private boolean mustDrop(Place place) {
+        return context.host().isDiskFull()
+                && context.records().isLost(place)
+                && context.host().deletions().findHold(lossFrom(place)).isEmpty();
     }
 
     private long nextCheckAt(Cursor cursor) {
@@ -125,7 +164,8 @@ final class DueMessages {
 
     private CompletableFuture<Boolean> store(PageView page) {
         RecordBatch batch = context.host()
-                .storable(topic, page.log(), List.of(new Record(Optional.empty(), page.dueTimes(), List.of())));
+                .storableInReserve(
+                        topic, page.log(), List.of(new Record(Optional.empty(), page.dueTimes(), List.of())));
         return context.host()
                 .submit(topic, partition.partition(), new StoreDueTimesCommand(page.log(), page.number(), batch));
     }
@@ -133,7 +173,7 @@ final class DueMessages {
     private void gather() {
         while (!earliestFirst.isEmpty()
                 && earliestFirst.element().dueAt() <= now
-                && places.size() < QueueContext.MESSAGES_MAX
+                && places.size() + lost.size() < QueueContext.MESSAGES_MAX
                 && opened.size() <= 4 * PAGES_MAX) {
             Cursor cursor = earliestFirst.remove();
             if (cursor.dueTimes == null) {
@@ -147,45 +187,53 @@ final class DueMessages {
     }
 
     private void open(Cursor cursor) {
-        try {
-            ByteBuffer packed = cursor.page
-                    .stored()
-                    .map(place ->
-                            context.records().find(place).orElseThrow().record().payload())
-                    .orElse(cursor.page.dueTimes());
-            cursor.dueTimes = DelayIndex.unpackNumbers(new Unpacker(packed.duplicate()));
-        } catch (BrokerException e) {
+        ReadResult<ByteBuffer> packed = cursor.page
+                .stored()
+                .map(place -> context.records()
+                        .read(place)
+                        .map(stored -> stored.record().payload()))
+                .orElseGet(() -> new ReadResult.Found<>(cursor.page.dueTimes()));
+        if (packed instanceof ReadResult.Damaged<ByteBuffer> damage) {
             // The record with this page's due times is unreadable. To avoid delivering any message early, use the
             // latest possible due time: the record's append time plus the side log's maximum delay. This bound holds
             // because the record was appended after all of the page's messages.
-            long latest = damageAt(cursor.page.stored().orElseThrow(), e).appendedAt()
+            long latest = damageAt(cursor.page.stored().orElseThrow(), damage).appendedAt()
                     + SideLogKind.of(cursor.page.log()).delayMax().toMillis();
             cursor.dueTimes = new long[cursor.page.waiting().length()];
             Arrays.fill(cursor.dueTimes, latest);
             cursor.hasDamage = true;
+        } else if (packed instanceof ReadResult.Deleted) {
+            // A recovery has brought back an old page. Its messages precede the deleted record, so they are gone too.
+            cursor.dueTimes = new long[cursor.page.waiting().length()];
+        } else {
+            cursor.dueTimes =
+                    DelayIndex.unpackNumbers(new Unpacker(packed.orThrow().duplicate()));
         }
         opened.add(cursor);
     }
 
-    private DamagedRecords.Range damageAt(Place place, BrokerException failure) {
-        DamagedRecords.requireDamage(failure);
-        return context.records().damaged().find(place).orElseThrow(() -> failure);
+    private DamagedRecords.Range damageAt(Place place, ReadResult.Damaged<?> damage) {
+        return context.records().damaged().find(place).orElseThrow(damage::report);
     }
 
     private boolean tryTake(Cursor cursor) {
         Place place = cursor.page.place(cursor.position);
-        Optional<StoredRecords.Stored> stored;
-        try {
-            stored = context.records().find(place);
-        } catch (BrokerException e) {
+        ReadResult<StoredRecords.Stored> read = context.records().read(place);
+        if (read instanceof ReadResult.Damaged<?> damage) {
+            if (mustDrop(place)) {
+                lost.add(place);
+                cursor.page.waiting().clear(cursor.position);
+                return true;
+            }
             // Skip the damaged messages for now, by removing them from the local copy of the page. They stay scheduled
             // until they are cancelled or the file is restored.
-            long damaged = damageAt(place, e).end() - place.offset();
+            long damaged = damageAt(place, damage).end() - place.offset();
             BitSet waiting = cursor.page.waiting();
             waiting.clear(cursor.position, (int) Math.min(waiting.length(), cursor.position + damaged));
             cursor.hasDamage = true;
             return true;
         }
+        Optional<StoredRecords.Stored> stored = read.orEmpty();
         bytes += stored.map(StoredRecords.Stored::bytes).orElse(0);
         if (!records.isEmpty() && bytes > QueueContext.BYTES_MAX) {
             return false;

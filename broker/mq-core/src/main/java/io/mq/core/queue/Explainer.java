@@ -3,7 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -13,8 +13,8 @@ import io.mq.core.message.Names;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.util.List;
@@ -127,7 +127,7 @@ final class Explainer {
         if (place.offset() < context.state().requireLog(topic, place.log()).start()) {
             return ended(DeliveryState.REMOVED);
         }
-        Optional<Stored> stored = context.records().find(place);
+        Optional<Stored> stored = context.records().read(place).orEmpty();
         if (stored.isEmpty()) {
             return Explanation.of(
                     DeliveryState.FILTERED, "The message is skipped because its producer sent an unreadable batch.");
@@ -142,7 +142,8 @@ final class Explainer {
 
     private Explanation unlessFiltered(Place place, String done) {
         return context.records()
-                        .find(place)
+                        .read(place)
+                        .orEmpty()
                         .filter(stored -> isFiltered(stored, place))
                         .isPresent()
                 ? ended(DeliveryState.FILTERED)
@@ -180,9 +181,8 @@ final class Explainer {
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
                 status.deliveryState(),
-                DamageReport.isParkedAsDamaged(item)
-                        ? "The message is damaged on disk, and has been parked since %s. Skip it, or restore the file and free it."
-                                .formatted(time.get())
+                item.isParkedAsDamaged()
+                        ? damage(item, time.get())
                         : text(backlog, item, time.get())
                                 + (reason.isEmpty() ? "" : " Its consumer reported: " + reason),
                 item.attempts(),
@@ -193,6 +193,14 @@ final class Explainer {
                 item.attributes().cause(),
                 reason,
                 deadLetter.map(place -> new MessagePlace(place.log().partition(), place.offset())));
+    }
+
+    private static String damage(Item item, Instant since) {
+        return item.end() == item.offset() + 1
+                ? "The message is damaged on disk, and has been parked since %s. Restore its file or object to have it delivered, or skip it."
+                        .formatted(since)
+                : "The messages at offsets %d to %d are damaged on disk, and have been parked since %s. Restore their file or object to have them delivered, or skip offset %d to skip them all."
+                        .formatted(item.offset(), item.end() - 1, since, item.offset());
     }
 
     private String text(Backlog backlog, Item item, Instant time) {
@@ -288,6 +296,7 @@ final class Explainer {
         }
         return context.records()
                 .content(topic, item.content())
+                .orEmpty()
                 .map(record -> QueuedRecord.of(topic, backlog, item, record))
                 .map(message -> streams.stream()
                         .filter(stream ->

@@ -59,16 +59,16 @@ public final class FailureTally {
     FailureTally() {}
 
     void add(Item item, String reason) {
-        total++;
+        total += item.count();
         FailureKey exact = new FailureKey(item.attributes().cause(), reason);
         if (reasons.size() < COUNTED_MAX || reasons.containsKey(exact)) {
-            reasons.merge(exact, new Row(exact, reason, 1, item.time(), item.time()), Row::plus);
+            reasons.merge(exact, new Row(exact, reason, item.count(), item.time(), item.time()), Row::plus);
         }
         FailureKey masked = new FailureKey(exact.cause(), ReasonPattern.of(reason));
         if (patterns.size() == PATTERNS_MAX && !patterns.containsKey(masked)) {
             largestFirst(patterns).skip(PATTERNS_MAX / 2).toList().forEach(rare -> patterns.remove(rare.why()));
         }
-        patterns.merge(masked, new Row(masked, reason, 1, item.time(), item.time()), Row::plus);
+        patterns.merge(masked, new Row(masked, reason, item.count(), item.time(), item.time()), Row::plus);
     }
 
     /** Returns the most frequent reasons, in descending order of count. */

@@ -3,9 +3,10 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
@@ -13,9 +14,9 @@ import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Reads ahead in a queue's log to find the messages that a {@link LeaseCommand} adds to the backlog. Reading stops when
@@ -48,6 +50,7 @@ final class Intake {
 
     private static final int READ_BYTES_MAX = 1 << 20;
 
+    private final QueueHost host;
     private final StateView state;
     private final StoredRecords records;
     private final StateMemory memory;
@@ -55,7 +58,8 @@ final class Intake {
     /** The queues in which a consumer on this node wants none of the messages read so far. */
     private final Set<QueueId> searching = ConcurrentHashMap.newKeySet();
 
-    Intake(StateView state, StoredRecords records, StateMemory memory) {
+    Intake(QueueHost host, StateView state, StoredRecords records, StateMemory memory) {
+        this.host = host;
         this.state = state;
         this.records = records;
         this.memory = memory;
@@ -67,16 +71,24 @@ final class Intake {
 
     /** Returns the number of messages that may be added to the backlog now. */
     int capacity(QueueId queue, BacklogSummary summary) {
+        return capacity(summary, unread(queue, summary.next()));
+    }
+
+    private int capacity(BacklogSummary summary, long available) {
         // All new messages may turn out to be blocked, so read fewer when close to that limit.
         int countMax = summary.blocked() + ARRIVALS_MAX > BLOCKED_MAX ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
-        long capacity = Math.min(unread(queue, summary.next()), countMax);
+        long capacity = Math.min(available, countMax);
         return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
     }
 
     /** Like {@link #capacity}, for messages that possibly no consumer wants. They get only the memory for read-ahead. */
     int searchCapacity(QueueId queue, BacklogSummary summary) {
+        return searchCapacity(summary, unread(queue, summary.next()));
+    }
+
+    private int searchCapacity(BacklogSummary summary, long available) {
         int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
-        int capacity = Math.min(capacity(queue, summary), QueueContext.MESSAGES_MAX);
+        int capacity = Math.min(capacity(summary, available), QueueContext.MESSAGES_MAX);
         return Math.max(0, Math.min(capacity, readyMax - summary.ready()));
     }
 
@@ -97,84 +109,115 @@ final class Intake {
      * {@code submit}. That function submits the command that adds them to the backlog. Their memory stays reserved
      * until the command completes.
      * @param hasOtherWork whether the command is useful even without new messages
-     * @throws SegmentNotCachedException if the first message must be downloaded, unless there is other work
+     * @return the command's future, or the download that the first message needs if there is no other work
      */
-    <R> CompletableFuture<R> admit(
+    <R> ReadResult<CompletableFuture<R>> admit(
             Topic topic,
             QueueId queue,
             BacklogSummary summary,
             int wanted,
             boolean hasOtherWork,
             Function<Admission, CompletableFuture<R>> submit) {
+        return admit(summary, wanted, count -> readAvailable(topic, queue, summary, count, hasOtherWork), submit);
+    }
+
+    /** Like {@link #admit}, for offsets of a range that was unreadable. The admission is empty if the queue is full. */
+    <R> CompletableFuture<R> readmit(
+            Topic topic,
+            QueueId queue,
+            BacklogSummary summary,
+            long fromInclusive,
+            long toExclusive,
+            Function<Admission, CompletableFuture<R>> submit) {
+        int wanted = searchCapacity(summary, toExclusive - fromInclusive);
+        return admit(summary, wanted, count -> read(topic, queue, fromInclusive, count, toExclusive), submit)
+                .orThrow();
+    }
+
+    private <R> ReadResult<CompletableFuture<R>> admit(
+            BacklogSummary summary,
+            int wanted,
+            IntFunction<ReadResult<Admission>> read,
+            Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
         try {
             int count = claim.addMessages(summary, wanted);
-            Admission admission = readAvailable(topic, queue, summary, count, hasOtherWork);
-            claim.removeMessages(count - admission.arrivals().size());
-            return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
+            ReadResult<Admission> result = read.apply(count);
+            if (!(result instanceof ReadResult.Found)) {
+                claim.close();
+            }
+            return result.map(admission -> {
+                claim.removeMessages(count - admission.arrivals().size());
+                return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
+            });
         } catch (RuntimeException e) {
             claim.close();
             throw e;
         }
     }
 
-    private Admission readAvailable(
+    private ReadResult<Admission> readAvailable(
             Topic topic, QueueId queue, BacklogSummary summary, int count, boolean hasOtherWork) {
         try {
-            return read(topic, queue, summary.next(), count);
-        } catch (SegmentNotCachedException miss) {
+            ReadResult<Admission> read = read(topic, queue, summary.next(), count, Long.MAX_VALUE);
+            return hasOtherWork && read.isDownloading() ? new ReadResult.Found<>(Admission.NONE) : read;
+        } catch (BrokerException e) {
             if (!hasOtherWork) {
-                throw miss;
+                throw e;
             }
-            return Admission.NONE;
+            return new ReadResult.Found<>(Admission.NONE);
         }
     }
 
     /** Predicts the state of a message that the queue has not read yet. Returns empty if the queue will drop it. */
     Optional<Item> preview(Topic topic, Backlog backlog, long offset) {
-        return read(topic, backlog.id(), offset, 1).arrivals().stream()
+        return read(topic, backlog.id(), offset, 1, Long.MAX_VALUE).orThrow().arrivals().stream()
                 .findAny()
                 .map(backlog::preview);
     }
 
-    private Admission read(Topic topic, QueueId queue, long from, int count) {
+    /** @param rangeEndMax limits an unreadable range, which may extend beyond {@code count} messages */
+    private ReadResult<Admission> read(Topic topic, QueueId queue, long from, int count, long rangeEndMax) {
         Filter filter = state.filter(queue.group());
         MessageDigest digest = sha256();
         List<Arrival> arrivals = new ArrayList<>(count);
         long offset = from;
         for (long bytes = 0; offset < from + count && bytes < READ_BYTES_MAX; offset++) {
             Place place = new Place(queue.partition(), offset);
-            Optional<Stored> stored;
-            try {
-                stored = records.peek(place);
-            } catch (SegmentNotCachedException miss) {
+            ReadResult<Stored> read = records.peek(place);
+            if (read instanceof ReadResult.Downloading<Stored> downloading) {
                 if (offset == from) {
-                    throw miss;
+                    return new ReadResult.Downloading<>(downloading.miss());
                 }
                 break;
-            } catch (BrokerException e) {
-                DamagedRecords.requireDamage(e);
-                arrivals.add(damagedArrival(place));
+            }
+            if (read.isDamaged()) {
+                Arrival damaged = damagedArrival(place, rangeEndMax);
+                arrivals.add(damaged);
+                offset = damaged.end() - 1;
                 continue;
             }
+            Optional<Stored> stored = read.orEmpty();
             bytes += stored.map(Stored::bytes).orElse(0);
             if (stored.isPresent() && stored.get().matches(filter, place)) {
                 arrivals.add(arrival(topic, offset, stored.get(), digest));
             }
         }
-        return new Admission(from, offset, arrivals);
+        return new ReadResult.Found<>(new Admission(from, offset, arrivals));
     }
 
     /**
-     * Returns the backlog entry for a damaged record. The record's key and size cannot be read, so the entry has size 0
-     * and no key, and blocks no other message. The broker will park the message at its first delivery.
+     * Returns the backlog entry for damaged records. Their keys are unknown, so they block no other message. Until all
+     * nodes understand ranges, each record gets an entry of size 0, which is parked at its first delivery.
      */
-    private Arrival damagedArrival(Place place) {
+    private Arrival damagedArrival(Place place, long rangeEndMax) {
         long appendedAt = records.damaged()
                 .find(place)
                 .map(DamagedRecords.Range::appendedAt)
                 .orElse(0L);
-        return new Arrival(place.offset(), 0, 0, appendedAt, 0);
+        return host.hasLevel(FeatureLevels.RELEASE_0_5)
+                ? Arrival.unreadable(place.offset(), Math.min(records.damaged().endOf(place), rangeEndMax), appendedAt)
+                : new Arrival(place.offset(), 0, 0, appendedAt, 0);
     }
 
     private static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {

@@ -8,9 +8,9 @@ import io.mq.core.backlog.Status;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.read.ReadResult;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -57,16 +57,20 @@ public final class KeptMessages {
             next = holders.isEmpty() ? start : holders.lastKey() + 1;
             while (!holders.isEmpty() && bytes < QueueContext.BYTES_MAX) {
                 var first = holders.pollFirstEntry();
-                Optional<QueuedRecord> message;
+                ReadResult<QueuedRecord> result;
                 try {
-                    message = read(first.getKey(), first.getValue());
-                } catch (BrokerException | SegmentNotCachedException e) {
+                    result = read(first.getKey(), first.getValue());
+                } catch (BrokerException e) {
                     if (messages.isEmpty()) {
                         throw e;
                     }
-                    // Return the messages read so far. The request for the next page will report the error or wait.
-                    return new Page(topic, partition, start, log.end(), messages);
+                    // Return the messages read so far. The request for the next page will report the error.
+                    break;
                 }
+                if (result.isDownloading() && !messages.isEmpty()) {
+                    break;
+                }
+                Optional<QueuedRecord> message = result.orEmpty();
                 message.ifPresent(messages::add);
                 bytes +=
                         message.map(kept -> RecordCodec.weightOf(kept.record())).orElse(0);
@@ -103,41 +107,38 @@ public final class KeptMessages {
     }
 
     /**
-     * Reads a message from the first backlog that has a readable copy. Returns empty if all groups have settled the
+     * Reads a message from the first backlog that has a readable copy. Finds no record if all groups have settled the
      * message meanwhile, and throws if only damaged copies remain.
      */
-    private Optional<QueuedRecord> read(long offset, List<Backlog> holders) {
+    private ReadResult<QueuedRecord> read(long offset, List<Backlog> holders) {
         BrokerException damage = null;
         for (Backlog backlog : holders) {
-            try {
-                // Try twice, because retention may move the copy between the lookup and the read.
-                Optional<QueuedRecord> message = read(offset, backlog).or(() -> read(offset, backlog));
-                if (message.isPresent()) {
-                    return message;
-                }
-            } catch (BrokerException e) {
-                DamagedRecords.requireDamage(e);
-                damage = e;
+            ReadResult<QueuedRecord> message = read(offset, backlog);
+            if (message.isGone()) {
+                // Retention may have moved the copy between the lookup and the read.
+                message = read(offset, backlog);
+            }
+            if (message instanceof ReadResult.Damaged<QueuedRecord> damaged) {
+                damage = damaged.report();
+            } else if (!message.isGone()) {
+                return message;
             }
         }
         if (damage != null) {
             throw damage.atOffsets(offset, offset + 1);
         }
-        return Optional.empty();
+        return new ReadResult.NoRecord<>();
     }
 
-    private Optional<QueuedRecord> read(long offset, Backlog backlog) {
+    private ReadResult<QueuedRecord> read(long offset, Backlog backlog) {
         return backlog.find(offset)
-                .flatMap(item -> unedited(item)
+                .map(item -> unedited(item)
                         .map(record -> new QueuedRecord(
-                                topic,
-                                partition.partition(),
-                                offset,
-                                Instant.ofEpochMilli(item.appendedAt()),
-                                record)));
+                                topic, partition.partition(), offset, Instant.ofEpochMilli(item.appendedAt()), record)))
+                .orElseGet(ReadResult.NoRecord::new);
     }
 
-    private Optional<Record> unedited(Item item) {
+    private ReadResult<Record> unedited(Item item) {
         return context.records().content(topic, item.attributes().original().orElse(item.content()));
     }
 }

@@ -5,16 +5,17 @@ import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.MessageChooser;
 import io.mq.core.backlog.MessageChooser.Result;
 import io.mq.core.backlog.MessageChooser.Stop;
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Member.MemberCredit;
+import io.mq.core.read.ReadResult;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,10 +69,10 @@ final class LeasePlanner {
         Round round = new Round(topic, backlog, summary, credits, retries);
         try {
             CompletableFuture<List<List<Granted>>> result = round.run();
-            return round.hasSubmitted
+            return round.hasSubmitted || round.miss != null
                     ? Optional.of(new Proposal(round.chosen, round.demands, result))
                     : Optional.empty();
-        } catch (BrokerException | SegmentNotCachedException e) {
+        } catch (BrokerException e) {
             return Optional.of(new Proposal(List.of(), List.of(), CompletableFuture.failedFuture(e)));
         }
     }
@@ -117,23 +118,25 @@ final class LeasePlanner {
                         .add(credit.member());
             }
             boolean readsLog = capacity > 0 && (wantsMore || summary.ready() < QueueContext.MESSAGES_MAX);
-            CompletableFuture<List<List<Granted>>> result;
-            try {
-                result = readsLog
-                        ? context.intake().admit(topic, queue, summary, capacity, false, this::submit)
-                        : submit(Admission.NONE);
-            } catch (SegmentNotCachedException e) {
-                miss = e;
-                result = submit(Admission.NONE);
-            }
+            CompletableFuture<List<List<Granted>>> result = readsLog ? admitAndSubmit() : submit(Admission.NONE);
             if (!hasSubmitted && miss != null) {
-                throw miss;
+                return CompletableFuture.failedFuture(miss);
             }
             if ((wantsMore && capacity > 0 && !readsLog)
                     || competitors.keySet().stream().map(indexes::get).anyMatch(index -> index.isBehind(scan))) {
                 (scan.hasBudget() ? planAgain : searchAgain).run();
             }
             return result;
+        }
+
+        private CompletableFuture<List<List<Granted>>> admitAndSubmit() {
+            ReadResult<CompletableFuture<List<List<Granted>>>> admitted =
+                    context.intake().admit(topic, queue, summary, capacity, false, this::submit);
+            if (admitted instanceof ReadResult.Downloading<?> downloading) {
+                miss = downloading.miss();
+                return submit(Admission.NONE);
+            }
+            return admitted.orThrow();
         }
 
         private CompletableFuture<List<List<Granted>>> submit(Admission admission) {
@@ -147,12 +150,9 @@ final class LeasePlanner {
                 if (scan.hasBudget()) {
                     index.lastTurn = ++turns;
                 }
-                try {
-                    index.advance(scan, groupFilter);
-                } catch (SegmentNotCachedException e) {
-                    miss = e;
-                }
+                index.advance(scan, groupFilter);
             }
+            miss = scan.findDownload().orElse(miss);
             wantsMore = false;
             scan.lookahead.choose(chooser -> credits.forEach(credit -> serve(chooser, credit)));
             dropDemandsThatNeedDownload();
@@ -166,12 +166,11 @@ final class LeasePlanner {
         /** A message can match without being read. Its lease would be released at once, and then be proposed again. */
         private void dropDemandsThatNeedDownload() {
             for (int i = demands.size() - 1; i >= 0; i--) {
-                try {
-                    scan.lookahead
-                            .find(demands.get(i).choices().get(0).offset())
-                            .ifPresent(first -> context.records().requireDownloaded(first.content()));
-                } catch (SegmentNotCachedException e) {
-                    miss = e;
+                Optional<SegmentNotCachedException> download = scan.lookahead
+                        .find(demands.get(i).choices().get(0).offset())
+                        .flatMap(first -> context.records().findDownload(first.content()));
+                if (download.isPresent()) {
+                    miss = download.get();
                     demands.remove(i);
                     chosen.remove(i);
                 }

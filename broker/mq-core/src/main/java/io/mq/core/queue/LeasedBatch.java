@@ -1,15 +1,14 @@
 package io.mq.core.queue;
 
 import io.mq.batch.Record;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
-import io.mq.core.error.BrokerException;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.read.ReadResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,18 +121,17 @@ public final class LeasedBatch {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.RELEASE));
                 continue;
             }
-            Optional<Record> record;
-            try {
-                record = readContent(share.queue, each);
-            } catch (SegmentNotCachedException miss) {
+            ReadResult<Record> content = readContent(share.queue, each);
+            if (content.isDownloading()) {
                 // Release the later messages too, because they may have the same key.
                 dropped.addAll(share.released().subList(share.granted.indexOf(each), share.granted.size()));
                 return context.settle(topic, share.queue, dropped);
-            } catch (BrokerException e) {
-                DamagedRecords.requireDamage(e);
+            }
+            if (content.isDamaged()) {
                 dropped.add(DamageReport.park(each.offset(), share.leaseId));
                 continue;
             }
+            Optional<Record> record = content.orEmpty();
             if (record.isEmpty()) {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.MISS));
                 continue;
@@ -151,16 +149,16 @@ public final class LeasedBatch {
         return CompletableFuture.completedFuture(null);
     }
 
-    private Optional<Record> readContent(QueueId queue, Granted granted) {
-        Optional<Record> record = context.records().content(topic, granted.content());
-        return record.isPresent() ? record : readMoved(queue, granted.offset());
-    }
-
-    /** Reads a record from its current location. Retention may have moved it to a side log after it was leased. */
-    private Optional<Record> readMoved(QueueId queue, long offset) {
+    private ReadResult<Record> readContent(QueueId queue, Granted granted) {
+        ReadResult<Record> content = context.records().content(topic, granted.content());
+        if (!content.isGone()) {
+            return content;
+        }
+        // Retention may have moved the record to a side log after it was leased.
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(offset))
-                .flatMap(item -> context.records().content(topic, item.content()));
+                .flatMap(backlog -> backlog.find(granted.offset()))
+                .map(item -> context.records().content(topic, item.content()))
+                .orElse(content);
     }
 }

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Topic;

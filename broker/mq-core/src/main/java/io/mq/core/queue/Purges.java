@@ -1,8 +1,8 @@
 package io.mq.core.queue;
 
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PurgeQueueCommand;
-import io.mq.core.command.TrimCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -10,8 +10,9 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.queue.QueueTask.Subject;
 import io.mq.core.state.StateView;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Instant;
@@ -222,8 +223,14 @@ public final class Purges {
     private CompletableFuture<Long> tryTrim(Purged.Partition partition) {
         PartitionId id = partition.id();
         return DeadLetterDeletion.prepareTrim(context, partition.topic(), id, partition.before())
-                .thenCompose(done -> context.submit(
-                        partition.topic(), id.partition(), new TrimCommand(id, partition.before(), context.now())));
+                .thenCompose(done -> context.host()
+                        .deletions()
+                        .submitRequested(
+                                describe(partition, ""),
+                                () -> context.submit(
+                                        partition.topic(),
+                                        id.partition(),
+                                        new TrimCommand(id, partition.before(), context.now()))));
     }
 
     private CompletableFuture<Long> skipPartition(String group, Purged.Partition partition) {
@@ -231,7 +238,18 @@ public final class Purges {
         CompletableFuture<Void> started = state.offset(group, partition.id()).isPresent()
                 ? CompletableFuture.completedFuture(null)
                 : context.host().startInAddedPartitions(group, partition.topic());
-        return started.thenCompose(done -> context.submit(
-                partition.topic(), queue, new PurgeQueueCommand(queue, partition.before(), context.now())));
+        return started.thenCompose(done -> context.host()
+                .deletions()
+                .submitRequested(
+                        describe(partition, group),
+                        () -> context.submit(
+                                partition.topic(),
+                                queue,
+                                new PurgeQueueCommand(queue, partition.before(), context.now()))));
+    }
+
+    private static String describe(Purged.Partition partition, String group) {
+        return "the messages before offset %d of %s"
+                .formatted(partition.before(), new Subject(partition.topic().name(), partition.id(), group));
     }
 }

@@ -1,10 +1,10 @@
 package io.mq.core.queue;
 
+import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
-import io.mq.core.command.CopyMessagesCommand;
-import io.mq.core.command.SettleCommand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.Attempts;
@@ -150,7 +150,8 @@ record QueueContext(
 
     /** Submits a command. If it carries messages, it is charged to the background memory budget until it completes. */
     <R> CompletableFuture<R> submit(Topic topic, int partition, Command<R> command) {
-        if (!(command instanceof CopyMessagesCommand || command instanceof UnscheduleCommand)) {
+        CommandTraits traits = command.traits();
+        if (!traits.carries(CarriedBatch.Content.COPIED) && !traits.carries(CarriedBatch.Content.DUE)) {
             return host.submit(topic, partition, command);
         }
         int bytes = command.sizeInBytes();

@@ -3,10 +3,14 @@ package io.mq.core.queue;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
+import io.mq.core.deletion.Deletions;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.task.BackgroundTasks;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +42,7 @@ public interface QueueHost {
 
     /**
      * Like {@link #storable}, but may also use the disk space that is kept free in reserve. Used for the copies that
-     * must be written before retention can delete the originals and free space.
+     * must be written before their originals can be deleted: due messages, dead letters and copies before retention.
      */
     RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
 
@@ -47,6 +51,17 @@ public interface QueueHost {
 
     /** Fails with {@code UPGRADE_UNFINISHED} unless all shards have this feature level. */
     CompletableFuture<Void> requireLevel(int level);
+
+    boolean isDiskFull();
+
+    /** Completes after a new search for sound copies of damaged records. A file or object may have been put back. */
+    CompletableFuture<Void> searchAgain(Collection<Place> records);
+
+    Deletions deletions();
+
+    BackgroundTasks tasks();
+
+    boolean hasLevel(int level);
 
     boolean leads(Topic topic, int partition);
 

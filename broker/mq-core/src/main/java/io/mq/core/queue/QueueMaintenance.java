@@ -2,17 +2,27 @@ package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.QueueTask.Subject;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +50,23 @@ public final class QueueMaintenance {
      */
     private static final int FIRST_READS_MAX = 256;
 
+    /** Damaged messages are checked often, because {@link DamagedRecords} answers most checks without a read. */
+    private static final long DAMAGE_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final QueueContext context;
     private final Copier copier;
-    private final QueueTasks tasks;
+    private final QueueTask timeouts;
+    private final QueueTask readingAhead;
+    private final QueueTask deadLettering;
+    private final QueueTask scheduling;
+    private final QueueTask starting;
+    private final QueueTask retrying;
+    private final BackgroundTask damage;
+
+    /** The queues that have damaged messages. This field and the next are accessed only by {@link #step}. */
+    private Map<QueueId, DamageRetry> damageRetries = Map.of();
+
+    private long damageRetryNanos;
 
     /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
     private Set<QueueId> openCircuits = Set.of();
@@ -50,7 +74,14 @@ public final class QueueMaintenance {
     QueueMaintenance(QueueContext context) {
         this.context = context;
         this.copier = new Copier(context);
-        this.tasks = new QueueTasks(context);
+        this.timeouts = new QueueTask(context, "leases, delays and redrives do not advance");
+        this.readingAhead = new QueueTask(context, "a queue cannot read its next messages");
+        this.deadLettering = new QueueTask(context, "dead letters cannot be written");
+        this.scheduling = new QueueTask(context, "due messages cannot be appended");
+        this.starting = new QueueTask(context, "a queue group cannot start in added partitions");
+        this.retrying = new QueueTask(context, "damaged messages cannot be read again");
+        this.damage = context.host().tasks().add("damaged messages cannot be delivered");
+        this.damageRetryNanos = context.delivery().nanoClock().getAsLong();
     }
 
     /**
@@ -61,6 +92,9 @@ public final class QueueMaintenance {
         StateView state = context.state();
         context.memory().measure();
         Set<QueueId> openCircuitsNow = new HashSet<>();
+        long nowNanos = context.delivery().nanoClock().getAsLong();
+        boolean retriesDamage = nowNanos - damageRetryNanos >= 0;
+        Map<QueueId, DamageRetry> damageRetriesNow = new HashMap<>();
         int firstReads = 0;
         for (String group : state.queueGroups()) {
             for (Topic topic : state.topicsOf(group)) {
@@ -76,11 +110,40 @@ public final class QueueMaintenance {
                         backlog = state.backlog(group, topic, partition);
                     }
                     backlog.ifPresent(present -> maintain(topic, present, openCircuitsNow));
+                    if (retriesDamage && backlog.isPresent()) {
+                        retryDamage(topic, backlog.get(), damageRetriesNow);
+                    }
                 }
                 startInAddedPartitions(group, topic);
             }
         }
         openCircuits = openCircuitsNow;
+        if (retriesDamage) {
+            damageRetries = damageRetriesNow;
+            damageRetryNanos = nowNanos + DAMAGE_RETRY_NANOS;
+        }
+        appendDueMessages(state);
+    }
+
+    private void retryDamage(Topic topic, Backlog backlog, Map<QueueId, DamageRetry> retries) {
+        Subject subject = new Subject(topic, backlog.id());
+        List<Item> first = backlog.damaged(0, 1);
+        if (!first.isEmpty()) {
+            DamageRetry retry = damageRetries.getOrDefault(backlog.id(), new DamageRetry(context));
+            retries.put(backlog.id(), retry);
+            retrying.start(subject, () -> retry.step(topic, backlog));
+        }
+        if (!first.isEmpty() && !retries.get(backlog.id()).isRepaired()) {
+            damage.blocked(
+                    subject,
+                    "the first is parked at offset %d; restore their file or object, or skip them"
+                            .formatted(first.get(0).offset()));
+        } else if (damageRetries.containsKey(backlog.id())) {
+            damage.succeeded(subject);
+        }
+    }
+
+    private void appendDueMessages(StateView state) {
         long now = context.now();
         state.delayIndexes()
                 .filter(delayIndex -> delayIndex.hasWork(now))
@@ -88,9 +151,8 @@ public final class QueueMaintenance {
                 .forEach(partition -> state.topic(partition.topicId())
                         .filter(topic -> partition.partition() < topic.partitions()
                                 && context.host().leads(topic, partition.partition()))
-                        .ifPresent(topic -> tasks.start(
-                                "scheduled publishing",
-                                partition,
+                        .ifPresent(topic -> scheduling.start(
+                                new Subject(topic.name(), partition, ""),
                                 () -> new DueMessages(context, topic, partition).publish())));
     }
 
@@ -112,9 +174,8 @@ public final class QueueMaintenance {
     private void startInAddedPartitions(String group, Topic topic) {
         if (!context.state().hasOffsetsInAllPartitions(group, topic)
                 && context.host().refusalOfStreams(group).isEmpty()) {
-            tasks.start(
-                    "start in new partitions",
-                    group,
+            starting.start(
+                    "topic '%s' in group '%s'".formatted(topic.name(), group),
                     () -> context.host().startInAddedPartitions(group, topic).thenApply(begun -> false));
         }
     }
@@ -123,18 +184,32 @@ public final class QueueMaintenance {
         QueueId queue = backlog.id();
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         BacklogSummary summary = backlog.summary(context.now(), retries);
-        if (summary.isDue() || readAhead(topic, queue, summary) > 0) {
-            tasks.start("maintenance", queue, () -> advance(topic, backlog, retries));
+        Subject subject = new Subject(topic, queue);
+        if (summary.isDue() && (hasTimers(backlog) || !isExpiryHeld(topic))) {
+            timeouts.start(subject, () -> advance(topic, queue, retries, Admission.NONE));
+        }
+        if (readAhead(topic, queue, summary) > 0) {
+            readingAhead.start(subject, () -> admit(topic, backlog, retries));
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
-            tasks.start(
-                    "dead-lettering",
-                    queue,
-                    () -> context.downloads().retry(() -> copier.writeDeadLetters(topic, backlog)));
+            deadLettering.start(subject, () -> copier.writeDeadLetters(topic, backlog));
         }
         if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
             LOG.log(Level.WARNING, "Queue group ''{0}'': {1}", queue.group(), Pauses.circuitOpen(topic, queue));
         }
+    }
+
+    private static boolean hasTimers(Backlog backlog) {
+        return backlog.count(Status.LEASED) + backlog.count(Status.DELAYED) > 0
+                || backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
+    }
+
+    /** After a restore, an idle queue keeps its expired messages, so that an operator can still raise the TTL. */
+    private boolean isExpiryHeld(Topic topic) {
+        return context.host()
+                .deletions()
+                .findHold(Deletion.inTopic(DeletionReason.RETENTION, topic, "expired messages"))
+                .isPresent();
     }
 
     private int readAhead(Topic topic, QueueId queue, BacklogSummary summary) {
@@ -150,52 +225,35 @@ public final class QueueMaintenance {
      * Statistics alone do not justify a download. With {@code keep_unsettled}, however, retention waits until the queue
      * has passed its expired and filtered messages.
      */
-    private static boolean isWorthReading(Topic topic, SegmentLog log, long offset) {
+    private boolean isWorthReading(Topic topic, SegmentLog log, long offset) {
         return offset < log.end()
-                && (topic.config().lifetime().keepUnsettled().orElse(false)
+                && !isExpiryHeld(topic)
+                && (topic.config().get(TopicSetting.KEEP_UNSETTLED).orElse(false)
                         || DownloadWaits.findEvicted(log, offset).isEmpty());
     }
 
-    private CompletableFuture<Boolean> advance(Topic topic, Backlog backlog, RetryPolicy retries) {
+    private CompletableFuture<Boolean> admit(Topic topic, Backlog backlog, RetryPolicy retries) {
         QueueId queue = backlog.id();
         BacklogSummary summary = backlog.summary(context.now(), retries);
         int wanted = readAhead(topic, queue, summary);
-        if (wanted == 0 && !summary.isDue()) {
+        if (wanted == 0) {
             // The memory budget for queue state was used up while this task waited. Submit nothing, because even an
             // empty command would create a backlog, which needs memory.
             return CompletableFuture.completedFuture(false);
         }
         return context.intake()
-                .admit(
-                        topic,
-                        queue,
-                        summary,
-                        wanted,
-                        summary.isDue(),
-                        admission -> context.submit(
-                                topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of())))
+                .admit(topic, queue, summary, wanted, false, admission -> advance(topic, queue, retries, admission))
+                .orThrow();
+    }
+
+    private CompletableFuture<Boolean> advance(Topic topic, QueueId queue, RetryPolicy retries, Admission admission) {
+        return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
                 .thenApply(none -> false);
     }
 
-    /**
-     * Copies the records below {@code start} that queues still need, so that retention can truncate the log.
-     *
-     * @param then runs after each copy step, so that retention can start freeing a full disk before all records are
-     *     copied
-     */
-    public void copyBeforeRetention(PartitionId log, long start, List<Backlog> users, Runnable then) {
-        for (Backlog backlog : users) {
-            context.state()
-                    .topic(backlog.id().partition().topicId())
-                    .filter(topic -> backlog.firstNeeded(log) < start)
-                    .ifPresent(topic -> tasks.start(
-                            "copy before retention",
-                            Map.entry(backlog.id(), log),
-                            () -> copier.keep(topic, backlog, log, start).thenApply(hasMore -> {
-                                then.run();
-                                return hasMore;
-                            })));
-        }
+    /** @param retention the task that reports failed copies */
+    public RetentionCopies copiesFor(BackgroundTask retention) {
+        return new RetentionCopies(context, retention);
     }
 
     /**

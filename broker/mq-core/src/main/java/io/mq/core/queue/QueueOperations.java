@@ -5,10 +5,10 @@ import io.mq.batch.Record.Header;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
-import io.mq.core.command.RedriveCommand;
-import io.mq.core.command.RedriveCommand.Step;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RedriveCommand.Step;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -17,7 +17,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,7 @@ public final class QueueOperations {
 
     /** Drops the given messages unless they are leased, and returns the number of messages dropped. */
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
-        return settle(topic, group, messages, SettlementAction.SKIP);
+        return drop(topic, group, messages, SettlementAction.SKIP);
     }
 
     /**
@@ -93,11 +93,17 @@ public final class QueueOperations {
      * {@code state} (dead or parked) when the command is applied.
      */
     CompletableFuture<Integer> discard(String topic, String group, List<MessagePlace> messages, DeliveryState state) {
-        return settle(
+        return drop(
                 topic,
                 group,
                 messages,
                 state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
+    }
+
+    private CompletableFuture<Integer> drop(
+            String topic, String group, List<MessagePlace> messages, SettlementAction action) {
+        String what = "%d selected messages of topic '%s' from group '%s'".formatted(messages.size(), topic, group);
+        return context.host().deletions().submitRequested(what, () -> settle(topic, group, messages, action));
     }
 
     private CompletableFuture<Integer> settle(

@@ -74,7 +74,7 @@ public record QueueStatistics(
             Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
             counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.next()));
             for (Status status : Status.values()) {
-                counts.merge(status.deliveryState(), (long) backlog.count(status), Long::sum);
+                counts.merge(status.deliveryState(), backlog.countMessages(status), Long::sum);
             }
             FINAL_STATES.forEach(end -> counts.put(end, backlog.total(end)));
             return counts;

@@ -1,8 +1,8 @@
 package io.mq.core.queue;
 
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
@@ -57,7 +57,15 @@ public final class Queues {
             RandomGenerator random) {
         StoredRecords records = new StoredRecords(state, delivery);
         this.context = new QueueContext(
-                host, state, delivery, search, records, new Intake(state, records, memory), memory, background, random);
+                host,
+                state,
+                delivery,
+                search,
+                records,
+                new Intake(host, state, records, memory),
+                memory,
+                background,
+                random);
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context);
         this.operations = new QueueOperations(context, dispatchers);

@@ -7,6 +7,7 @@ import io.mq.core.backlog.RankedOffsets;
 import io.mq.core.backlog.RecentOffsets;
 import io.mq.core.filter.Filter;
 import io.mq.core.filter.JmsFields;
+import io.mq.core.read.ReadResult;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,8 +63,8 @@ final class SelectionIndex {
     private long cursor;
     private long chargedBytes;
 
-    /** The index starts over when any of this changes. */
-    private record Basis(Backlog backlog, int seeks, Filter groupFilter) {}
+    /** The index starts over when any of this changes. A repair ends the assumed matches of unreadable messages. */
+    private record Basis(Backlog backlog, int seeks, long repairs, Filter groupFilter) {}
 
     SelectionIndex(Selection selection, StateMemory memory) {
         this.selection = selection;
@@ -100,9 +101,9 @@ final class SelectionIndex {
         return members.isEmpty();
     }
 
-    /** Examines further messages, as far as the scan's budget allows. May block on the disk. */
+    /** Examines further messages, until the scan's budget ends or one needs a download. May block on the disk. */
     void advance(SelectionScan scan, Filter groupFilter) {
-        Basis current = new Basis(scan.backlog, scan.lookahead.seeks(), groupFilter);
+        Basis current = new Basis(scan.backlog, scan.lookahead.seeks(), scan.repairs, groupFilter);
         if (!current.equals(basis)) {
             basis = current;
             returned = scan.lookahead.returned(selection.selector().usesAttempt());
@@ -110,8 +111,7 @@ final class SelectionIndex {
         }
         invalidateReturned();
         try {
-            retest(scan);
-            if (isBehind(scan) && scan.hasBudget()) {
+            if (tryRetest(scan) && isBehind(scan) && scan.hasBudget()) {
                 examineSlice(scan);
             }
         } finally {
@@ -145,13 +145,18 @@ final class SelectionIndex {
         }
     }
 
-    private void retest(SelectionScan scan) {
+    /** Returns false if a message needs a download. */
+    private boolean tryRetest(SelectionScan scan) {
         while (retests.first().isPresent() && scan.hasBudget()) {
             long offset = retests.first().getAsLong();
             scan.charge(selection);
-            scan.lookahead.find(offset).ifPresent(entry -> examine(scan, entry));
+            Optional<Entry> entry = scan.lookahead.find(offset);
+            if (entry.isPresent() && !tryExamine(scan, entry.get())) {
+                return false;
+            }
             retests.remove(offset);
         }
+        return true;
     }
 
     /** Returns whether further rounds would examine more messages. */
@@ -170,7 +175,9 @@ final class SelectionIndex {
                 return;
             }
             scan.charge(selection);
-            examine(scan, entry);
+            if (!tryExamine(scan, entry)) {
+                return;
+            }
             cursor = entry.offset() + 1;
         }
         if (entries.size() < SLICE) {
@@ -178,11 +185,16 @@ final class SelectionIndex {
         }
     }
 
-    private void examine(SelectionScan scan, Entry entry) {
+    /** Returns false if the message needs a download. */
+    private boolean tryExamine(SelectionScan scan, Entry entry) {
         int digest = entry.headerDigest();
         boolean needsRecord = !selection.selector().isAll() || (selection.isByPriority() && digest == 0);
+        ReadResult<QueuedRecord> read = needsRecord ? scan.read(entry) : new ReadResult.NoRecord<>();
+        if (read.isDownloading()) {
+            return false;
+        }
         // An unreadable message counts as a match, because its delivery is what parks or removes it.
-        Optional<QueuedRecord> message = needsRecord ? scan.read(entry) : Optional.empty();
+        Optional<QueuedRecord> message = read.unlessDamaged();
         if (message.isPresent() && digest == 0) {
             digest = digestOf(message.get().record());
             scan.lookahead.remember(entry.offset(), digest);
@@ -191,6 +203,7 @@ final class SelectionIndex {
             int priority = digest == 0 ? JmsFields.PRIORITY_DEFAULT : (digest & PRIORITY_MASK) - 1;
             matches.add(selection.isByPriority() ? JmsFields.PRIORITY_MAX - priority : 0, entry.offset());
         }
+        return true;
     }
 
     boolean mayStartKey(Member member, long key) {

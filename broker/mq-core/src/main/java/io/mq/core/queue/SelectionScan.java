@@ -3,12 +3,12 @@ package io.mq.core.queue;
 import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Lookahead;
 import io.mq.core.backlog.Lookahead.Entry;
-import io.mq.core.error.BrokerException;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.read.ReadResult;
+import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,17 +31,26 @@ final class SelectionScan {
 
     final Backlog backlog;
     final Lookahead lookahead;
+
+    /** The number of repairs of the partition before this round. */
+    final long repairs;
+
     private final QueueContext context;
     private final Topic topic;
-    private final Map<Place, Optional<QueuedRecord>> records = new HashMap<>();
+    private final Map<Place, ReadResult<QueuedRecord>> records = new HashMap<>();
     private long readBytes;
     private long work;
+    private Optional<SegmentNotCachedException> download = Optional.empty();
 
     SelectionScan(QueueContext context, Topic topic, Backlog backlog, Lookahead lookahead) {
         this.context = context;
         this.topic = topic;
         this.backlog = backlog;
         this.lookahead = lookahead;
+        this.repairs = context.state()
+                .log(backlog.id().partition())
+                .map(log -> log.damage().repairs())
+                .orElse(0L);
     }
 
     boolean hasBudget() {
@@ -52,9 +61,13 @@ final class SelectionScan {
         work += WORK_PER_MESSAGE + selection.selector().text().length();
     }
 
-    /** Returns empty for a damaged or deleted record. */
-    Optional<QueuedRecord> read(Entry entry) {
-        Optional<QueuedRecord> message = records.computeIfAbsent(
+    /** Returns the download that the latest unfinished read needs. */
+    Optional<SegmentNotCachedException> findDownload() {
+        return download;
+    }
+
+    ReadResult<QueuedRecord> read(Entry entry) {
+        ReadResult<QueuedRecord> message = records.computeIfAbsent(
                 entry.content(),
                 place -> content(entry).map(record -> {
                     readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
@@ -65,23 +78,26 @@ final class SelectionScan {
                             Instant.ofEpochMilli(entry.appendedAt()),
                             record);
                 }));
-        work += message.map(QueuedRecord::record)
+        if (message.isDownloading()) {
+            download = message.findDownload();
+            return message;
+        }
+        work += message.unlessDamaged()
+                .map(QueuedRecord::record)
                 .map(record -> record.sizeInBytes() - record.payload().remaining())
                 .orElse(0);
         return message;
     }
 
-    private Optional<Record> content(Entry entry) {
+    private ReadResult<Record> content(Entry entry) {
         StoredRecords stored = context.records();
-        try {
-            // Retention may just have moved the record to a side log.
-            return stored.content(topic, entry.content())
-                    .or(() -> backlog.find(entry.offset())
-                            .map(Item::content)
-                            .flatMap(moved -> stored.content(topic, moved)));
-        } catch (BrokerException e) {
-            DamagedRecords.requireDamage(e);
-            return Optional.empty();
+        ReadResult<Record> content = stored.content(topic, entry.content());
+        if (!content.isGone()) {
+            return content;
         }
+        // Retention may just have moved the record to a side log.
+        return backlog.find(entry.offset())
+                .map(moved -> stored.content(topic, moved.content()))
+                .orElse(content);
     }
 }

@@ -1,7 +1,8 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.backlog.Item;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
@@ -76,7 +77,8 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
                 parsed.leaseId(),
                 action.commandAction,
                 delay.isPresent() ? checkDelay(delay.get()) : delay,
-                Packer.asStored(reason, REASON_CHARS_MAX));
+                // The broker would take this reason for its own, and free the message again.
+                reason.equals(Item.DAMAGED_REASON) ? reason + "." : Packer.asStored(reason, REASON_CHARS_MAX));
     }
 
     private Optional<Duration> checkDelay(Duration given) {

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;

@@ -1,25 +1,28 @@
 package io.mq.core.queue;
 
-import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Slices;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
@@ -33,6 +36,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads single records from any log. Recently read small batches and pieces of large batches are cached, because
@@ -73,9 +77,8 @@ final class StoredRecords {
         }
     }
 
-    /** @param records the encoded records; empty if the producer's data is malformed */
     private record Batch(
-            Place first, int count, int uncompressedSize, long appendedAt, List<ByteBuffer> records, long heapBytes) {
+            Place first, int count, int uncompressedSize, long appendedAt, BatchRecords records, long heapBytes) {
         boolean has(Place place) {
             return first.log().equals(place.log())
                     && first.offset() <= place.offset()
@@ -94,22 +97,20 @@ final class StoredRecords {
     }
 
     /**
-     * Reads a record. Returns empty if the record has been deleted or the producer's data is malformed.
+     * Reads a record. If the result is damaged, {@link #damaged} knows the extent of the damage.
      *
-     * @throws BrokerException if this node cannot read the record now, although another node or a retry might; see
-     *     {@link DamagedRecords#requireDamage}
-     * @throws SegmentNotCachedException if the record must be downloaded from tiered storage first
+     * @throws BrokerException if this node cannot read the record now, although another node or a retry might
      */
-    Optional<Stored> find(Place place) {
-        return find(place, true);
+    ReadResult<Stored> read(Place place) {
+        return read(place, true);
     }
 
-    /** Like {@link #find}, but does not copy the record. The result keeps its whole batch in memory. */
-    Optional<Stored> peek(Place place) {
-        return find(place, false);
+    /** Like {@link #read(Place)}, but does not copy the record. The result keeps its whole batch in memory. */
+    ReadResult<Stored> peek(Place place) {
+        return read(place, false);
     }
 
-    private Optional<Stored> find(Place place, boolean isDetached) {
+    private ReadResult<Stored> read(Place place, boolean isDetached) {
         Batch batch = findCached(place);
         if (batch != null && batch.uncompressedSize > ReadPool.LARGE_BYTES) {
             // ReadPool.admit may block until memory is free. Let the GC free the batch during the wait.
@@ -118,30 +119,52 @@ final class StoredRecords {
             ReadPool.admit(size);
             batch = findCached(place);
         }
-        if (batch == null) {
-            batch = read(place).orElse(null);
-        }
-        return batch == null || batch.records.isEmpty() ? Optional.empty() : decode(batch, place, isDetached);
+        return batch != null
+                ? decode(batch, place, isDetached)
+                : load(place).flatMap(loaded -> decode(loaded, place, isDetached));
     }
 
-    /** Throws {@link SegmentNotCachedException} if a record must be downloaded. Reads only tiered records. */
-    void requireDownloaded(Place place) {
+    /** Starts and returns the download that a record needs, if any. Reads only tiered records. */
+    Optional<SegmentNotCachedException> findDownload(Place place) {
         if (state.log(place.log())
                 .flatMap(log -> log.tier().find(place.offset()))
                 .isEmpty()) {
-            return;
+            return Optional.empty();
         }
         try {
-            var unused = find(place);
+            return peek(place).findDownload();
         } catch (BrokerException e) {
             // The read that delivers the record handles this error.
+            return Optional.empty();
         }
     }
 
     /** Reads the record of a queued message. If the record is a dead letter, the dead-letter headers are removed. */
-    Optional<Record> content(Topic topic, Place place) {
-        Optional<Record> record = find(place).map(Stored::record);
+    ReadResult<Record> content(Topic topic, Place place) {
+        ReadResult<Record> record = read(place).map(Stored::record);
         return place.log().topicId() == topic.id() ? record : record.map(DeadLetter::contentOf);
+    }
+
+    /** Reads an unedited message from its partition, for when its dead letter or copy is damaged. */
+    ReadResult<Record> readPublished(QueueId queue, Item item) {
+        return findPublishedPlace(queue, item)
+                .map(place -> read(place).map(Stored::record))
+                .orElseGet(ReadResult.NoRecord::new);
+    }
+
+    private Optional<Place> findPublishedPlace(QueueId queue, Item item) {
+        Place published = new Place(queue.partition(), item.offset());
+        boolean isDeleted = state.log(published.log())
+                .filter(log -> published.offset() < log.start())
+                .isPresent();
+        return isDeleted || item.attributes().isEdited() || published.equals(item.content())
+                ? Optional.empty()
+                : Optional.of(published);
+    }
+
+    /** Returns the places from which a message can be read. */
+    Stream<Place> placesOf(QueueId queue, Item item) {
+        return Stream.concat(Stream.of(item.content()), findPublishedPlace(queue, item).stream());
     }
 
     /** Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it. */
@@ -149,7 +172,7 @@ final class StoredRecords {
         return item.attributes()
                 .deadLetter()
                 .filter(place -> item.status() == Status.DEAD_LETTERED)
-                .flatMap(this::findUnlessDamaged)
+                .flatMap(place -> read(place).unlessDamaged())
                 .map(stored -> DeadLetter.reasonOf(stored.record()))
                 .orElse(item.attributes().reason());
     }
@@ -163,86 +186,79 @@ final class StoredRecords {
             return false;
         }
         try {
-            var unused = find(place);
-            return false;
-        } catch (SegmentNotCachedException miss) {
-            // The damaged local copy has been evicted, and the tiered one was verified.
-            return false;
+            return peek(place).isDamaged();
         } catch (BrokerException e) {
             return damaged.findRecent(place).isPresent();
         }
     }
 
-    private Optional<Stored> findUnlessDamaged(Place place) {
-        try {
-            return find(place);
-        } catch (BrokerException e) {
-            DamagedRecords.requireDamage(e);
-            return Optional.empty();
-        }
+    /** Returns whether a record has stayed unreadable, and a complete search has found no other copy. */
+    boolean isLost(Place place) {
+        return damaged.find(place).isPresent()
+                && state.log(place.log())
+                        .filter(log -> log.damage().isBeyondRepair(place.offset())
+                                || findLostObject(log, place).isPresent())
+                        .isPresent()
+                && damaged.tryConfirm(place);
     }
 
-    private Optional<Stored> decode(Batch batch, Place place, boolean isDetached) {
-        ByteBuffer slice = batch.records.get((int) (place.offset() - batch.first.offset()));
-        int size = slice.remaining();
-        ByteBuffer bytes = isDetached ? Slices.detach(slice, size) : slice;
-        try {
-            Record record = RecordCodec.readCompactly(bytes);
-            if (!record.headers().isEmpty()) {
-                // Decoding has checked everything except that the headers are valid UTF-8.
-                RecordCodec.requireReadable(bytes.rewind());
-            }
-            return Optional.of(new Stored(record, size + record.headerOverheadBytes(), batch.appendedAt));
-        } catch (InvalidBatchException e) {
-            state.topic(place.log().topicId())
-                    .ifPresent(topic ->
-                            BatchRecords.unreadable(topic, place.log().main(), place.offset(), place.offset(), e));
-            return Optional.empty();
-        }
+    boolean isCached(Place place) {
+        return findCached(place) != null;
     }
 
-    private Optional<Batch> read(Place place) {
+    /** Returns whether a record is only in the object store. */
+    boolean isEvicted(Place place) {
+        return state.log(place.log())
+                .flatMap(log -> DownloadWaits.findEvicted(log, place.offset()))
+                .isPresent();
+    }
+
+    private static ReadResult<Stored> decode(Batch batch, Place place, boolean isDetached) {
+        Optional<OffsetRecord> found = batch.records.find(place.offset());
+        if (found.isEmpty()) {
+            return new ReadResult.NoRecord<>();
+        }
+        ByteBuffer encoded = found.get().encoded();
+        int size = encoded.remaining();
+        Optional<Record> record = batch.records.decode(
+                isDetached ? new OffsetRecord(place.offset(), Slices.detach(encoded, size)) : found.get());
+        return record.isEmpty()
+                ? new ReadResult.NoRecord<>()
+                : new ReadResult.Found<>(
+                        new Stored(record.get(), size + record.get().headerOverheadBytes(), batch.appendedAt));
+    }
+
+    private ReadResult<Batch> load(Place place) {
         Topic topic = state.topic(place.log().topicId()).orElseThrow(StoredRecords::notHere);
         SegmentLog log = state.log(place.log())
                 .filter(found -> place.offset() < found.end())
                 .orElseThrow(StoredRecords::notHere);
-        Optional<DamagedRecords.Range> known = damaged.findRecent(place);
+        Optional<DamagedRecords.Range> known = damaged.findRecent(place)
+                .filter(range -> range.repairs() == log.damage().repairs());
         if (known.isPresent() && place.offset() >= log.start()) {
-            throw known.get().failure();
+            return ReadResult.Damaged.reported(known.get().failure());
         }
-        try {
-            Batch batch = cacheBatches(topic, place.log(), readAvoidingDamage(log, place));
-            damaged.remove(place);
-            return Optional.of(batch);
-        } catch (OffsetOutOfRangeException e) {
-            // An offset out of range normally means that retention has deleted the record. But if a snapshot from
-            // another node is replacing the log, the record may still exist, so make the caller retry.
-            if (!state.log(place.log()).equals(Optional.of(log))) {
-                throw notHere();
-            }
-            return Optional.empty();
-        } catch (IOException e) {
-            BrokerException failure = context.unreadable(e);
-            DamagedRecords.requireDamage(failure);
+        long repairs = log.damage().repairs();
+        Optional<TieredSegment> lost = findLostObject(log, place);
+        if (lost.isPresent() && place.offset() >= log.start()) {
+            IOException cause = new IOException("the object %s is missing or damaged; put it back into the store"
+                    .formatted(lost.get().objectName()));
+            BrokerException failure = BrokerException.caused(Reason.CORRUPT_DATA, cause.getMessage(), cause);
+            damaged.add(place, lost.get().endOffset(), lost.get().maxTimeMillis(), failure, repairs);
+            return ReadResult.Damaged.reported(failure);
+        }
+        ReadResult<LogSlice> read = context.readers().lookUp(state, place, READ_BYTES, StoredRecords::notHere);
+        if (read instanceof ReadResult.Damaged<LogSlice> damage) {
             long appendedAt = log.findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
-            damaged.add(place, log.endOfDamage(place.offset()), appendedAt, failure);
-            throw failure;
+            damaged.add(place, log.damage().skip(place.offset()), appendedAt, damage.report(), repairs);
+        } else if (read instanceof ReadResult.Found) {
+            damaged.remove(place);
         }
+        return read.map(slice -> cacheBatches(topic, place.log(), slice));
     }
 
-    private LogSlice readAvoidingDamage(SegmentLog log, Place place) throws IOException, OffsetOutOfRangeException {
-        try {
-            return read(log, place, READ_BYTES);
-        } catch (IOException e) {
-            // Retry with only the wanted batch. The failed read may have covered several batches, and the damage (a
-            // truncated file or an undecryptable batch) may be in a later one.
-            return read(log, place, 1);
-        }
-    }
-
-    private LogSlice read(SegmentLog log, Place place, int bytesMax) throws IOException, OffsetOutOfRangeException {
-        LogSlice slice = context.batches().read(place.log(), log, new LogCursor(place.offset()), bytesMax);
-        return context.decryptor().decrypt(place.log(), log, slice, ByteBuffer::allocate);
+    private static Optional<TieredSegment> findLostObject(SegmentLog log, Place place) {
+        return DownloadWaits.findEvicted(log, place.offset()).filter(log.tier()::isLost);
     }
 
     private static BrokerException notHere() {

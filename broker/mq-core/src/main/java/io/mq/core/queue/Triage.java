@@ -6,9 +6,11 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.state.topic.Catalog;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -28,6 +30,21 @@ public final class Triage {
     private final QueueOperations operations;
     private final String topic;
     private final String group;
+
+    /** @param ranges the number of messages in each unreadable range, by its first message */
+    private record Selected(List<MessagePlace> messages, Map<MessagePlace, Long> ranges) {
+        void add(MessagePlace place, Item item) {
+            if (item.rangeEnd().isPresent()) {
+                ranges.put(place, item.count());
+            } else {
+                messages.add(place);
+            }
+        }
+
+        long count() {
+            return ranges.values().stream().reduce((long) messages.size(), Long::sum);
+        }
+    }
 
     Triage(QueueContext context, QueueOperations operations, String topic, String group) {
         this.context = context;
@@ -51,25 +68,35 @@ public final class Triage {
      */
     public CompletableFuture<Integer> discard(DiscardRequest request) {
         return select(List.of(request.state()), request.messages(), request.filter())
-                .thenCompose(messages -> {
-                    int expected = request.expected().orElse(messages.size());
-                    if (expected != messages.size()) {
+                .thenCompose(selected -> {
+                    int count = saturated(selected.count());
+                    int expected = request.expected().orElse(count);
+                    if (expected != count) {
                         throw Bounds.invalid(
                                 "expected",
                                 "is %d, but %d match now; nothing was discarded, review the messages again"
-                                        .formatted(expected, messages.size()));
+                                        .formatted(expected, count));
                     }
                     return request.isDryRun()
-                            ? CompletableFuture.completedFuture(messages.size())
-                            : discard(messages, request.state());
+                            ? CompletableFuture.completedFuture(count)
+                            : discard(selected, request.state()).thenApply(Triage::saturated);
                 });
     }
 
-    private CompletableFuture<Integer> discard(List<MessagePlace> messages, DeliveryState state) {
-        CompletableFuture<Integer> discarded = CompletableFuture.completedFuture(0);
-        for (List<MessagePlace> part : partsOf(messages)) {
+    private static int saturated(long count) {
+        return (int) Math.min(count, Integer.MAX_VALUE);
+    }
+
+    private CompletableFuture<Long> discard(Selected selected, DeliveryState state) {
+        CompletableFuture<Long> discarded = CompletableFuture.completedFuture(0L);
+        for (List<MessagePlace> part : partsOf(selected.messages)) {
             discarded = discarded.thenCompose(
                     before -> operations.discard(topic, group, part, state).thenApply(more -> before + more));
+        }
+        for (Map.Entry<MessagePlace, Long> range : selected.ranges.entrySet()) {
+            discarded = discarded.thenCompose(before -> operations
+                    .discard(topic, group, List.of(range.getKey()), state)
+                    .thenApply(ranges -> before + ranges * range.getValue()));
         }
         return discarded;
     }
@@ -82,6 +109,7 @@ public final class Triage {
         RedriveRequest start = selection.start();
         Optional<List<MessagePlace>> named = Optional.of(start.messages()).filter(some -> !some.isEmpty());
         return select(selection.states(), named, selection.filter())
+                .thenApply(Selected::messages)
                 .thenCompose(messages -> redrive(selection.isDryRun() ? List.of() : messages, start.perSecond())
                         .thenApply(job -> new RedriveSelection.Result(messages.size(), job)));
     }
@@ -104,11 +132,10 @@ public final class Triage {
                 .toList();
     }
 
-    private CompletableFuture<List<MessagePlace>> select(
+    private CompletableFuture<Selected> select(
             List<DeliveryState> states, Optional<List<MessagePlace>> named, FailureFilter filter) {
-        List<MessagePlace> selected = new ArrayList<>();
-        return visit(states, named, filter, (place, item) -> selected.add(place))
-                .thenApply(done -> selected);
+        Selected selected = new Selected(new ArrayList<>(), new LinkedHashMap<>());
+        return visit(states, named, filter, selected::add).thenApply(done -> selected);
     }
 
     private CompletableFuture<Void> visit(

@@ -3,14 +3,16 @@ package io.mq.core.search;
 import io.mq.batch.RecordBatch;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.error.BrokerException;
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
-import io.mq.core.storage.LogCursor;
+import io.mq.core.read.BackwardReader;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.ReadResult;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -21,15 +23,10 @@ import java.util.OptionalLong;
  * thread-safe.
  */
 final class PartitionWalk {
-    /**
-     * How many messages the first backward read steps back. Later reads derive the distance from the actual message
-     * sizes.
-     */
-    private static final int FIRST_STRIDE = 64;
-
     private final PartitionId partition;
     private final SegmentLog log;
-    private final DeliveryContext context;
+    private final LogReader reader;
+    private final BackwardReader backwardReader;
     private final boolean isBackward;
     private final int readBytes;
 
@@ -37,7 +34,6 @@ final class PartitionWalk {
     private final Deque<RecordBatch> batches = new ArrayDeque<>();
 
     private Range rest;
-    private long stride = FIRST_STRIDE;
     private long rank;
 
     /** The last tiered segment that was found in the cache, so that its append times are exact; otherwise null. */
@@ -54,7 +50,8 @@ final class PartitionWalk {
             int readBytes) {
         this.partition = partition;
         this.log = log;
-        this.context = context;
+        this.reader = context.readers().of(partition, log);
+        this.backwardReader = reader.backward(readBytes);
         this.isBackward = direction == Direction.NEWEST;
         this.readBytes = readBytes;
         this.rest = new Range(Math.max(range.from(), log.start()), Math.min(range.to(), log.end()));
@@ -108,17 +105,12 @@ final class PartitionWalk {
     }
 
     /** Makes sure that the next message's segment is cached, so that {@link #tryRank} can rank single batches. */
-    void confirmSegment() throws IOException {
-        try {
-            var unused = log.read(new LogCursor(nextOffset()), 1);
+    ReadResult<?> confirmSegment() {
+        ReadResult<Boolean> probed = reader.probe(nextOffset());
+        if (probed instanceof ReadResult.Found) {
             confirmed = evictedSegment().orElse(null);
-        } catch (OffsetOutOfRangeException e) {
-            skipDeleted(e);
         }
-    }
-
-    private void skipDeleted(OffsetOutOfRangeException e) {
-        rest = new Range(Math.max(rest.from(), e.start()), Math.min(rest.to(), e.end()));
+        return skipIfGone(probed);
     }
 
     private long nextOffset() {
@@ -135,59 +127,44 @@ final class PartitionWalk {
         return offset;
     }
 
-    /** Returns the batch that contains the next offset, or empty if retention has just deleted it. */
-    Optional<RecordBatch> takeBatch() throws IOException {
-        try {
-            if (batches.isEmpty()) {
-                read();
-            }
-            return Optional.of(batches.remove());
-        } catch (OffsetOutOfRangeException e) {
-            skipDeleted(e);
-            return Optional.empty();
+    /** Returns the batch that contains the next offset. Moves past offsets that are deleted or declared lost. */
+    ReadResult<RecordBatch> takeBatch() {
+        if (!batches.isEmpty()) {
+            return new ReadResult.Found<>(batches.remove());
         }
+        ReadResult<LogSlice> read = isBackward
+                ? backwardReader.readLast(rest.from(), rest.to())
+                : reader.read(rest.from(), readBytes, LargeBatches.SPLIT_IF_RESUMED);
+        return skipIfGone(read).map(slice -> {
+            slice.batches().stream()
+                    .filter(batch -> batch.baseOffset() < rest.to())
+                    .forEach(isBackward ? batches::addFirst : batches::addLast);
+            return batches.remove();
+        });
     }
 
-    private void read() throws IOException, OffsetOutOfRangeException {
-        LogSlice slice = isBackward
-                ? lastSlice()
-                : context.batches()
-                        .read(partition, log, new LogCursor(rest.from()), readBytes, ByteBuffer::allocate, true);
-        context.decryptor().decrypt(partition, log, slice, ByteBuffer::allocate).batches().stream()
-                .filter(batch -> batch.baseOffset() < rest.to())
-                .forEach(isBackward ? batches::addFirst : batches::addLast);
+    private <T> ReadResult<T> skipIfGone(ReadResult<T> read) {
+        if (read instanceof ReadResult.Deleted<T> deleted) {
+            rest = new Range(
+                    Math.max(rest.from(), deleted.range().start()),
+                    Math.min(rest.to(), deleted.range().end()));
+        } else if (read instanceof ReadResult.Damaged<T> damaged
+                && damaged.cause() instanceof CorruptFileException corrupt
+                && corrupt.isKnownGap()) {
+            skipGap();
+            return new ReadResult.NoRecord<>();
+        }
+        return read;
     }
 
-    /**
-     * Reads the last batches of the remaining range, for a backward search. A log can only be read forward, so this
-     * method estimates a start offset from which one read reaches the end of the range. If the read falls short, it
-     * retries from an offset at least halfway closer to the end.
-     */
-    private LogSlice lastSlice() throws IOException, OffsetOutOfRangeException {
-        Optional<LogSlice> piece = context.batches().findPiece(partition, rest.to() - 1);
-        if (piece.isPresent()) {
-            return piece.get();
-        }
-        // Do not step back into an earlier tiered segment, which the search may never need.
-        long floor = log.tier()
-                .find(nextOffset())
-                .map(TieredSegment::baseOffset)
-                .orElseGet(() -> Math.min(log.tier().end(), nextOffset()));
-        long from = Math.max(Math.max(rest.from(), floor), rest.to() - stride);
-        LogSlice slice = log.read(new LogCursor(from), readBytes);
-        while (slice.nextOffset() < rest.to()) {
-            from = Math.max(slice.nextOffset(), from + (rest.to() - from) / 2);
-            slice = log.read(new LogCursor(from), readBytes);
-        }
-        for (RecordBatch batch : slice.batches()) {
-            context.batches().loadBefore(partition, log, batch, rest.to());
-        }
-        long messages = slice.nextOffset() - slice.batches().get(0).baseOffset();
-        // Estimate how many messages the next read should step back. Aim for only three quarters of readBytes, because
-        // earlier messages may be larger.
-        stride = slice.batches().size() == 1 && slice.sizeInBytes() > readBytes / 2
-                ? 1
-                : Math.max(1, messages * readBytes * 3 / 4 / slice.sizeInBytes());
-        return slice;
+    private void skipGap() {
+        rest = isBackward
+                ? new Range(rest.from(), Math.max(rest.from(), log.tier().startOfGap(nextOffset())))
+                : new Range(Math.min(rest.to(), log.damage().skip(nextOffset())), rest.to());
+    }
+
+    /** Adds the damaged offsets to the error of a failed read, so that the client can search around them. */
+    BrokerException unreadable(ReadResult.Damaged<?> damaged) {
+        return damaged.report().atOffsets(nextOffset(), log.damage().skip(nextOffset()));
     }
 }

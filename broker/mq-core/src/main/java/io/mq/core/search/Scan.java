@@ -1,25 +1,24 @@
 package io.mq.core.search;
 
-import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordCodec;
-import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentNotCachedException;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
@@ -116,17 +115,18 @@ final class Scan {
                 walks.stream().flatMap(walk -> walk.evictedSegment().stream()).toList());
         while (!turns.isEmpty() && !isFull() && !isOverBudget()) {
             PartitionWalk walk = turns.remove();
-            try {
-                if (mergesSegments && walk.isRankedBySegment()) {
-                    walk.confirmSegment();
-                } else {
-                    walk.takeBatch().ifPresent(batch -> examine(walk, batch, deliveryFilter));
-                }
-            } catch (SegmentNotCachedException e) {
-                miss = e;
+            ReadResult<?> read = mergesSegments && walk.isRankedBySegment()
+                    ? walk.confirmSegment()
+                    : examineNextBatch(walk, deliveryFilter);
+            if (read instanceof ReadResult.Downloading<?> downloading) {
+                miss = downloading.miss();
                 walk.evictedSegment().ifPresent(cache::recordMiss);
-            } catch (IOException e) {
-                throw context.unreadable(e);
+            } else if (read instanceof ReadResult.Damaged<?> damaged) {
+                if (hits.isEmpty()) {
+                    throw walk.unreadable(damaged);
+                }
+                // Return what was found. The next page starts at the damage and reports it.
+                break;
             }
             if (walk.tryRank()) {
                 turns.add(walk);
@@ -151,35 +151,35 @@ final class Scan {
                 Math.min(READ_BYTES_MAX, AHEAD_BYTES_MAX / cursor.ranges().size()));
     }
 
-    private void examine(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
-        scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
-        List<ByteBuffer> records = BatchRecords.of(topic, walk.partition(), batch);
-        while (walk.isWithin(batch) && !isFull()) {
-            long offset = walk.takeOffset();
-            scanned++;
-            if (!records.isEmpty()) {
-                examine(
-                        new Place(walk.partition(), offset),
-                        batch,
-                        records.get((int) (offset - batch.baseOffset())),
-                        deliveryFilter);
-            }
+    private ReadResult<?> examineNextBatch(PartitionWalk walk, DeliveryFilter deliveryFilter) {
+        ReadResult<RecordBatch> read = walk.takeBatch();
+        if (read instanceof ReadResult.Found<RecordBatch> found) {
+            examine(walk, found.value(), deliveryFilter);
         }
+        return read;
     }
 
-    private void examine(Place place, RecordBatch batch, ByteBuffer encoded, DeliveryFilter deliveryFilter) {
-        try {
-            RecordCodec.requireReadable(encoded.duplicate());
-            Record record = RecordCodec.decodeCompactly(encoded);
-            if (query.criteria()
-                            .areMetBy(record, batch.appendTimeMillis(), () -> MessageId.of(place.log(), place.offset()))
-                    && deliveryFilter.admits(batch, encoded, place.log(), place.offset(), 1)) {
-                keep(place, batch, record);
-            } else if (hits.isEmpty()) {
-                missing.examine(record);
+    private void examine(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
+        scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
+        BatchRecords records = BatchRecords.of(topic, walk.partition(), batch);
+        while (walk.isWithin(batch) && !isFull()) {
+            Place place = new Place(walk.partition(), walk.takeOffset());
+            scanned++;
+            Optional<OffsetRecord> stored = records.find(place.offset());
+            Optional<Record> record = stored.flatMap(records::decode);
+            if (record.isEmpty()) {
+                continue;
             }
-        } catch (InvalidBatchException e) {
-            BatchRecords.unreadable(topic, place.log(), place.offset(), place.offset(), e);
+            if (query.criteria()
+                            .areMetBy(
+                                    record.get(),
+                                    batch.appendTimeMillis(),
+                                    () -> MessageId.of(place.log(), place.offset()))
+                    && deliveryFilter.admits(batch, stored.orElseThrow(), place.log(), 1)) {
+                keep(place, batch, record.get());
+            } else if (hits.isEmpty()) {
+                missing.examine(record.get());
+            }
         }
     }
 

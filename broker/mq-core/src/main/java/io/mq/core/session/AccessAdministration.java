@@ -15,7 +15,7 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.mq.core.access.TopicScope;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.group.GroupDescription;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupSettings;

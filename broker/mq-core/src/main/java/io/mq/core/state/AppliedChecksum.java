@@ -1,12 +1,17 @@
 package io.mq.core.state;
 
-import io.mq.core.command.AdvanceLogStartCommand.Advanced;
-import io.mq.core.command.AppendCommand.Appended;
-import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.TransactionResult;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
+import io.mq.core.command.log.AdvanceLogStartCommand.Advanced;
+import io.mq.core.command.log.AppendCommand.Appended;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.message.Topic;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;

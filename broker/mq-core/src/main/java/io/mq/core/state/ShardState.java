@@ -9,6 +9,28 @@ import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
+import io.mq.core.state.access.AccessState;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.GroupFences;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.part.StateListener;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.state.store.StoreState;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
+import io.mq.core.state.transaction.Transactions;
+import io.mq.core.state.transaction.Transactors;
 import io.mq.core.storage.LogStorage;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
@@ -68,7 +90,7 @@ public final class ShardState implements StateMachine {
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
         groupFences = new GroupFences(level, offsets);
-        backlogs = new Backlogs(catalog, logs, offsets, () -> listener);
+        backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);
@@ -310,6 +332,6 @@ public final class ShardState implements StateMachine {
         }
         StateDelta.Builder delta = new StateDelta.Builder();
         parts.forEach(part -> part.takeChanges(delta));
-        return Optional.of(delta.complete(applied));
+        return Optional.of(delta.complete(applied, StateTables.ALL));
     }
 }

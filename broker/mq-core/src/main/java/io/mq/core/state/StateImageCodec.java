@@ -1,6 +1,8 @@
 package io.mq.core.state;
 
 import io.mq.core.command.LogPosition;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -36,14 +38,14 @@ public final class StateImageCodec {
         out.writeLong(image.applied().index());
         out.writeInt(image.nextTopicId());
         for (StateTable<?, ?> table : StateTables.ALL) {
-            if (table.since() <= version) {
+            if (table.snapshotSince() <= version) {
                 encode(image, table, out, version);
             }
         }
     }
 
     private static <K, V> int versionFor(StateImage image, StateTable<K, V> table) {
-        return image.rows(table).values().stream().mapToInt(table::versionFor).reduce(table.since(), Math::max);
+        return image.rows(table).values().stream().mapToInt(table::versionFor).reduce(table.snapshotSince(), Math::max);
     }
 
     private static <K, V> void encode(StateImage image, StateTable<K, V> table, DataOutput out, int version)
@@ -68,7 +70,7 @@ public final class StateImageCodec {
         }
         StateImage image = new StateImage(new LogPosition(in.readLong(), in.readLong()), in.readInt());
         for (StateTable<?, ?> table : StateTables.ALL) {
-            if (table.since() <= version) {
+            if (table.snapshotSince() <= version) {
                 image = decode(image, table, in, version);
             }
         }

@@ -1,5 +1,21 @@
 package io.mq.core.state;
 
+import io.mq.core.state.access.AccessState;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.Generations;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
+import io.mq.core.state.transaction.Transactions;
+import io.mq.core.state.transaction.Transactors;
 import java.util.List;
 
 /** The list of all checkpoint tables. */

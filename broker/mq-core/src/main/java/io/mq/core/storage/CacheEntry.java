@@ -53,6 +53,9 @@ final class CacheEntry {
     /** Guarded by {@code this}. */
     private long lastOffset = -1;
 
+    /** Whether the first read began after the first batch, as that of a backward reader does. Guarded by {@code this}. */
+    private boolean hasSkippedStart;
+
     /** The bytes returned by reads that moved forward. Guarded by {@code this}. */
     private long forwardBytes;
 
@@ -68,8 +71,10 @@ final class CacheEntry {
     /** Records a read, and returns whether the segment is being read sequentially. */
     synchronized boolean recordRead(long offset, LogSlice slice) {
         forwardBytes += offset > lastOffset ? slice.sizeInBytes() : 0;
+        boolean isAtStart = slice.batches().get(0).baseOffset() <= tiered.baseOffset();
+        hasSkippedStart |= lastOffset < 0 && !isAtStart;
         lastOffset = offset;
-        isFinished = slice.nextOffset() >= tiered.endOffset();
+        isFinished = slice.nextOffset() >= tiered.endOffset() || (isAtStart && hasSkippedStart);
         return forwardBytes >= tiered.bytes() / SEQUENTIAL_DIVISOR;
     }
 

@@ -230,6 +230,10 @@ public final class DataDirectory implements Closeable {
         return root;
     }
 
+    public Path reserve() {
+        return root.resolve("reserve");
+    }
+
     public Path tierCache() {
         return root.resolve("tier-cache");
     }

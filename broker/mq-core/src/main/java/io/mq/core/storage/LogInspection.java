@@ -28,34 +28,33 @@ public final class LogInspection {
     /** Inspects all segments in a partition's directory. */
     public static List<Report> inspect(Disk disk, Path directory) throws IOException {
         List<Report> reports = new ArrayList<>();
-        try (OpenFiles files = new OpenFiles(disk, 1)) {
-            for (Path file : disk.list(directory)) {
-                if (LogSegment.isLog(file)) {
-                    reports.add(inspect(files, directory, file));
-                }
+        for (Path file : disk.list(directory)) {
+            if (LogSegment.isLog(file)) {
+                reports.add(inspectSegment(disk, file));
             }
         }
         return reports;
     }
 
-    /** Inspects a single segment file in a partition's directory. */
-    static Report inspect(Disk disk, Path directory, Path file) throws IOException {
-        try (OpenFiles files = new OpenFiles(disk, 1)) {
-            return inspect(files, directory, file);
-        }
-    }
-
-    private static Report inspect(OpenFiles files, Path directory, Path file) throws IOException {
+    private static Report inspectSegment(Disk disk, Path file) throws IOException {
         long base = NumberedFile.numberOf(file);
-        long bytes = files.disk().size(file);
-        LogSegment segment = LogSegment.sealed(files, directory, base, Math.toIntExact(bytes));
+        long bytes = disk.size(file);
         try {
-            for (int at = 0; at < bytes; ) {
-                at = segment.verify(at, STEP_BYTES);
-            }
+            verify(disk, file, new LogCursor(base));
             return new Report(file, base, bytes, Optional.empty());
         } catch (CorruptFileException e) {
             return new Report(file, base, bytes, Optional.of(e.damage()));
+        }
+    }
+
+    /** Moves a cursor from a segment's base offset past its intact batches, and throws at a corrupt one. */
+    static void verify(Disk disk, Path file, LogCursor next) throws IOException {
+        int bytes = Math.toIntExact(disk.size(file));
+        try (OpenFiles files = new OpenFiles(disk, 1)) {
+            LogSegment segment = LogSegment.sealed(files, file.getParent(), next.nextOffset(), bytes);
+            for (int at = 0; at < bytes; ) {
+                at = segment.verify(at, STEP_BYTES, next);
+            }
         }
     }
 }

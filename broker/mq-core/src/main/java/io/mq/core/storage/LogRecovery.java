@@ -46,7 +46,7 @@ final class LogRecovery {
         OpenFiles files = storage.files();
         List<LogSegment> segments = new ArrayList<>();
         for (Path file : storage.disk().list(directory)) {
-            if (SegmentRewrite.isLeftover(file)) {
+            if (SegmentRewrite.isLeftover(file) || NumberedFile.hasSuffix(file, SegmentRescue.SUFFIX)) {
                 storage.disk().delete(file);
             }
             if (!LogSegment.isLog(file)) {

@@ -4,12 +4,16 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.memory.ReadPool;
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
@@ -30,7 +34,13 @@ final class LogSegment {
     private final Path file;
     private final long baseOffset;
 
-    /** The number of bytes visible to readers. Never decreases. */
+    /** The positions of the batches that follow damage which a scan cannot step over, by their offsets. */
+    private volatile NavigableMap<Long, Integer> resumePositions = Collections.emptyNavigableMap();
+
+    /** Held while batches are appended to the file. */
+    private final Object appendLock = new Object();
+
+    /** The number of bytes visible to readers. Only a repair can decrease it. */
     private volatile int size;
 
     /** The number of bytes written to the file. Changed only by the writer. Invariant: size <= written <= reserved. */
@@ -131,6 +141,9 @@ final class LogSegment {
 
     /** Reserves file space for a batch whose offsets have been assigned, and updates the indexes. */
     void reserve(RecordBatch batch) {
+        if (reserved == 0) {
+            isEncrypted = batch.isEncrypted();
+        }
         activeIndexes.add(reserved, batch.baseOffset(), batch.appendTimeMillis());
         reserved += batch.sizeInBytes();
     }
@@ -140,7 +153,24 @@ final class LogSegment {
      * called.
      */
     void write(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
-        try (OpenFiles.Lease lease = files.acquireOrCreate(file)) {
+        synchronized (appendLock) {
+            append(batches, writeBuffer);
+        }
+    }
+
+    /** A deleted file or directory is created again, because a failed append would stop the whole shard. */
+    private OpenFiles.Lease acquireForAppend() throws IOException {
+        try {
+            return written == 0 ? files.acquireOrCreate(file) : files.acquire(file);
+        } catch (NoSuchFileException e) {
+            files.disk().createDirectories(directory);
+            isDirectoryEntryForced = false;
+            return files.acquireOrCreate(file);
+        }
+    }
+
+    private void append(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
+        try (OpenFiles.Lease lease = acquireForAppend()) {
             lease.markDirty();
             int position = written;
             writeBuffer.clear();
@@ -191,10 +221,42 @@ final class LogSegment {
         if (end == forced) {
             return;
         }
+        forceFile();
+        forced = end;
+    }
+
+    void forceFile() throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             lease.force();
         }
-        forced = end;
+    }
+
+    /** Throws if the file is missing or too short. Reads do not notice a deletion while the file is open. */
+    void requireFile() throws IOException {
+        int expected = size;
+        long found = expected == 0 ? 0 : files.disk().size(file);
+        if (found < expected) {
+            throw endsEarly(found, expected);
+        }
+    }
+
+    void withoutAppends(Action action) throws IOException {
+        synchronized (appendLock) {
+            action.run();
+        }
+    }
+
+    /** Writes repaired bytes. They become readable beyond the current size only after {@link #resize}. */
+    void overwrite(ByteBuffer bytes, int position) throws IOException {
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            lease.markDirty();
+            lease.file().writeFully(bytes, position);
+        }
+    }
+
+    /** Corrects the size of a complete segment, which was taken from a damaged file. */
+    void resize(int bytes) {
+        size = bytes;
     }
 
     boolean isDirectoryEntryForced() {
@@ -238,7 +300,12 @@ final class LogSegment {
                 return LogSlice.EMPTY;
             }
             int length = Math.min(Math.max(bytesMax, RecordBatch.HEADER_BYTES), end - from);
-            ByteBuffer bytes = readAt(lease, from, buffers.apply(length));
+            // A short read is not an error yet, because the batches before a truncation are intact.
+            ByteBuffer bytes = buffers.apply(length);
+            if (lease.file().readFully(bytes, from) < Math.min(length, RecordBatch.HEADER_BYTES)) {
+                throw endsEarly(from + bytes.position(), end);
+            }
+            bytes.flip();
             first = RecordBatch.frameSize(bytes, 0);
             if (first <= bytes.limit() || first > end - from) {
                 return sliceOf(bytes, from, cursor);
@@ -322,12 +389,13 @@ final class LogSegment {
     private ByteBuffer readAt(OpenFiles.Lease lease, int position, ByteBuffer bytes) throws IOException {
         lease.file().readFully(bytes, position);
         if (bytes.hasRemaining()) {
-            throw new CorruptFileException(
-                    file,
-                    position + bytes.position(),
-                    "segment file ends here, expected %d bytes".formatted(position + bytes.limit()));
+            throw endsEarly(position + bytes.position(), Math.max(size, position + bytes.limit()));
         }
         return bytes.flip();
+    }
+
+    private CorruptFileException endsEarly(long found, int expected) {
+        return new CorruptFileException(file, found, "segment file ends here, expected %d bytes".formatted(expected));
     }
 
     /** Returns the file position of the batch that contains {@code offset}, or {@code end} if no batch does. */
@@ -340,7 +408,13 @@ final class LogSegment {
 
     /** Returns a scanner positioned at or before the batch that contains {@code offset}. */
     private BatchScanner scannerBefore(OpenFiles.Lease lease, long offset, int end) throws IOException {
-        return BatchScanner.tolerant(file, lease.file(), indexes(lease).positionBefore(offset), end);
+        Map.Entry<Long, Integer> resume = resumePositions.floorEntry(offset);
+        int position = Math.max(indexes(lease).positionBefore(offset), resume == null ? 0 : resume.getValue());
+        return BatchScanner.tolerant(file, lease.file(), position, end);
+    }
+
+    void setResumePositions(NavigableMap<Long, Integer> positions) {
+        resumePositions = positions;
     }
 
     /** Builds the indexes now, instead of at the first lookup. */
@@ -367,11 +441,28 @@ final class LogSegment {
             return;
         }
         missing.delete();
-        BatchScanner scanner = BatchScanner.tolerant(file, lease.file(), 0, size);
-        for (; scanner.hasBatch(); scanner.advance()) {
-            missing.add(scanner.position(), scanner.batchBaseOffset(), scanner.appendTimeMillis());
+        try {
+            BatchScanner scanner = BatchScanner.tolerant(file, lease.file(), 0, size);
+            for (; scanner.hasBatch(); scanner.advance()) {
+                missing.add(scanner.position(), scanner.batchBaseOffset(), scanner.appendTimeMillis());
+            }
+        } catch (CorruptFileException e) {
+            // The earlier batches stay readable. A read that reaches the damage reports it.
         }
         missing.flush();
+    }
+
+    /** Returns the position of the last indexed batch that starts at or before an offset. */
+    int indexedPosition(long offset) throws IOException {
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            return indexes(lease).positionBefore(offset);
+        }
+    }
+
+    /** Deletes the indexes of a complete segment. The next lookup rebuilds them. */
+    synchronized void discardIndexes() throws IOException {
+        SegmentIndexes.sealed(files, directory, baseOffset).delete();
+        files.disk().forceDirectory(directory);
     }
 
     /**
@@ -402,7 +493,15 @@ final class LogSegment {
      * empty if this segment ends before the offset.
      */
     OptionalLong findBatchEnd(long offset) throws IOException {
-        return findInHeader(offset, at -> offset < at.batchBaseOffset() ? at.batchBaseOffset() : at.batchNextOffset());
+        try {
+            return findInHeader(
+                    offset, at -> offset < at.batchBaseOffset() ? at.batchBaseOffset() : at.batchNextOffset());
+        } catch (CorruptFileException e) {
+            if (e.position() + RecordBatch.HEADER_BYTES > files.disk().size(file)) {
+                return OptionalLong.empty();
+            }
+            throw e;
+        }
     }
 
     /** Reads a header field of the batch that contains an offset. If that header is corrupt, uses the next batch. */
@@ -415,24 +514,19 @@ final class LogSegment {
         }
     }
 
-    /** Returns the append time of this segment's first record. */
-    long firstAppendTime() throws IOException {
-        try (OpenFiles.Lease lease = files.acquire(file)) {
-            return BatchScanner.tolerant(file, lease.file(), 0, size).appendTimeMillis();
-        }
-    }
-
     /**
      * Verifies about {@code bytesMax} bytes of whole batches, starting with the batch at file position {@code from}.
      *
+     * @param expected the offset of that batch; moved past the verified batches
      * @return the file position of the next batch to verify, or {@link #size()} if no batches remain
      * @throws CorruptFileException at the first corrupt batch
      */
-    int verify(int from, int bytesMax) throws IOException {
+    int verify(int from, int bytesMax, LogCursor expected) throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             BatchScanner scanner = new BatchScanner(file, lease.file(), from, size);
             while (scanner.hasBatch() && scanner.position() - from < bytesMax) {
-                check(scanner.batch(), scanner.position(), scanner.batchBaseOffset());
+                expected.moveTo(check(scanner.batch(), scanner.position(), expected.nextOffset())
+                        .nextOffset());
                 scanner.advance();
             }
             return scanner.position();
@@ -463,12 +557,20 @@ final class LogSegment {
         Boolean known = isEncrypted;
         if (known == null) {
             try (OpenFiles.Lease lease = files.acquire(file)) {
-                ByteBuffer header = readAt(lease, 0, ByteBuffer.allocate(RecordBatch.HEADER_BYTES));
-                known = RecordBatch.wrap(header).isEncrypted();
+                RecordBatch header = RecordBatch.wrap(readAt(lease, 0, ByteBuffer.allocate(RecordBatch.HEADER_BYTES)));
+                if (header.headerDamage().isPresent()) {
+                    throw new CorruptFileException(
+                            file, 0, header.headerDamage().get());
+                }
+                known = header.isEncrypted();
                 isEncrypted = known;
             }
         }
         return known;
+    }
+
+    void setEncrypted(boolean value) {
+        isEncrypted = value;
     }
 
     boolean isReplaced() {
@@ -481,8 +583,7 @@ final class LogSegment {
      */
     synchronized void beginReplacement() throws IOException {
         isReplaced = true;
-        SegmentIndexes.sealed(files, directory, baseOffset).delete();
-        files.disk().forceDirectory(directory);
+        discardIndexes();
     }
 
     /**

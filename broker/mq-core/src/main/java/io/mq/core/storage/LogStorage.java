@@ -12,7 +12,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param cache the cache of tiered segments; holds null if the node has no object store
  */
 public record LogStorage(
-        OpenFiles files, ByteBuffer writeBuffer, TailCache tails, AtomicReference<SegmentCache> cache) {
+        OpenFiles files,
+        ByteBuffer writeBuffer,
+        TailCache tails,
+        AtomicReference<SegmentCache> cache,
+        DamagedSegments damaged) {
 
     /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
     private static final int WRITE_BUFFER_BYTES = 256 << 10;
@@ -23,7 +27,8 @@ public record LogStorage(
                 new OpenFiles(disk, openFilesMax),
                 ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES),
                 new TailCache(tailBytesMax),
-                new AtomicReference<>());
+                new AtomicReference<>(),
+                new DamagedSegments());
     }
 
     Disk disk() {

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,9 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The part of a log that is in the object store. The list of tiered segments is replicated state. Each replica decides
@@ -24,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * subset of the copies may exist after a crash.
  *
  * <h2>Threads</h2>
- * Only the state machine thread may add and remove segments, and only one thread may evict. Any thread may read.
+ * Only the state machine thread may add and remove segments. Any thread may read and evict.
  */
 public final class LogTier {
 
@@ -36,13 +42,15 @@ public final class LogTier {
     /** The end offsets of the ranges that no replica has, by start offset. Unchanged once the log is shared. */
     private final NavigableMap<Long, Long> gaps = new TreeMap<>();
 
-    /** The offset before which local copies are no longer wanted. */
-    private volatile long evictBefore;
+    /** The segments whose local copies are no longer wanted. The next checkpoint after their deletion drops them. */
+    private final Set<TieredSegment> evicted = ConcurrentHashMap.newKeySet();
 
-    /** The evictions to carry out once the newest checkpoint is saved, or null if none has been planned yet. */
+    private final Set<TieredSegment> lost = ConcurrentHashMap.newKeySet();
+
+    /** The evictions to carry out once the newest checkpoint is saved, or null if there are none. */
     private volatile Eviction planned;
 
-    private record Eviction(LogState checkpoint, long before) {}
+    private record Eviction(LogState checkpoint, Set<TieredSegment> segments) {}
 
     /** A complete local segment that is not tiered yet. */
     public record Pending(Path file, long baseOffset, long endOffset, int bytes) {}
@@ -56,8 +64,21 @@ public final class LogTier {
         return Collections.unmodifiableCollection(byBaseOffset.values());
     }
 
-    /** Returns the tiered segment that contains an offset. */
+    /**
+     * Returns the tiered segment that contains an offset. A {@linkplain TieredSegment#skipped skipped} segment counts
+     * only if its file is gone, so that it then reads like a lost object.
+     */
     public Optional<TieredSegment> find(long offset) {
+        return findRow(offset).filter(row -> !row.isSkipped() || !hasFileFor(row, offset));
+    }
+
+    private boolean hasFileFor(TieredSegment row, long offset) {
+        long base = log.segmentFor(offset).baseOffset();
+        return row.baseOffset() <= base && base <= offset;
+    }
+
+    /** Like {@link #find}, but includes all skipped segments. */
+    public Optional<TieredSegment> findRow(long offset) {
         Map.Entry<Long, TieredSegment> floor = byBaseOffset.floorEntry(offset);
         return floor == null || floor.getValue().endOffset() <= offset
                 ? Optional.empty()
@@ -70,10 +91,15 @@ public final class LogTier {
     }
 
     /** Returns the end of the gap that contains an offset, or else the offset itself. */
-    long skipGap(long offset) {
+    public long skipGap(long offset) {
         Map.Entry<Long, Long> gap = gaps.isEmpty() ? null : gaps.floorEntry(offset);
         // Gaps may be adjacent.
         return gap == null || gap.getValue() <= offset ? offset : skipGap(gap.getValue());
+    }
+
+    /** Returns the start of the gap that contains an offset, which must be in a gap. */
+    public long startOfGap(long offset) {
+        return gaps.floorKey(offset);
     }
 
     /** Returns the first retained offset that is neither tiered nor in a gap. It never decreases. */
@@ -115,6 +141,7 @@ public final class LogTier {
                 .takeWhile(segment -> segment.endOffset() <= log.start())
                 .toList();
         for (TieredSegment segment : expired) {
+            lost.remove(segment);
             byBaseOffset.remove(segment.baseOffset());
             addBytes(segment, -segment.bytes());
         }
@@ -155,39 +182,105 @@ public final class LogTier {
         }
     }
 
-    /** Returns the oldest tiered segment that has not been evicted. */
-    public Optional<TieredSegment> nextToEvict() {
-        return find(skipGap(Math.max(Math.max(evictBefore, log.start()), log.segments()[0].baseOffset())));
+    /** Returns the row that lets the uploads continue after a segment that cannot be read. */
+    public TieredSegment skip(PartitionId partition, Pending damaged) {
+        long maxTimeMillis = LongStream.of(damaged.baseOffset, damaged.endOffset - 1)
+                .flatMap(offset -> log.findAppendTime(offset).stream())
+                .reduce(log.timeAfter(log.segmentFor(damaged.baseOffset)), Math::max);
+        return TieredSegment.skipped(partition, damaged.baseOffset, damaged.endOffset, damaged.bytes, maxTimeMillis);
     }
 
-    /** Lets the next checkpoint delete the local copy of the segment that {@link #nextToEvict} returned. */
+    /**
+     * Returns whether a segment's object is corrupt or missing, and this node has found no copy to repair it from. It
+     * is false while the store is unreachable, or may be the wrong one.
+     */
+    public boolean isLost(TieredSegment segment) {
+        return lost.contains(segment);
+    }
+
+    public void setLost(TieredSegment segment, boolean isLost) {
+        if (isLost) {
+            lost.add(segment);
+        } else {
+            lost.remove(segment);
+        }
+    }
+
+    /** Returns the file of a segment's local copy. */
+    public Optional<Path> findCopy(TieredSegment segment) {
+        LogSegment local = log.segmentFor(segment.endOffset() - 1);
+        return local.baseOffset() >= segment.baseOffset() && local.baseOffset() < segment.endOffset()
+                ? Optional.of(local.file())
+                : Optional.empty();
+    }
+
+    /** Returns whether a segment has a local copy that has not been evicted. */
+    public boolean isLocal(TieredSegment segment) {
+        return !evicted.contains(segment) && findCopy(segment).isPresent();
+    }
+
+    /** Returns the size of the local copies, including the evicted ones that no checkpoint has deleted yet. */
+    public long localBytes() {
+        return Arrays.stream(log.segments())
+                .filter(local -> findRow(local.baseOffset()).isPresent())
+                .mapToLong(LogSegment::size)
+                .sum();
+    }
+
+    /** Returns the segments whose local copies can be evicted, oldest first. */
+    public Stream<TieredSegment> evictable() {
+        LogSegment[] local = log.segments();
+        long end = end();
+        return IntStream.range(1, local.length)
+                .takeWhile(next -> local[next].baseOffset() <= end)
+                .mapToObj(next -> find(local[next - 1].baseOffset()))
+                .flatMap(Optional::stream)
+                .filter(segment -> !evicted.contains(segment));
+    }
+
+    /** Lets the next checkpoint delete the local copy of an {@linkplain #evictable evictable} segment. */
     public void evict(TieredSegment segment) {
-        evictBefore = skipGap(segment.endOffset());
+        evicted.add(segment);
+    }
+
+    /** Keeps a segment's local copy, if no checkpoint has deleted it yet. */
+    public void cancelEviction(TieredSegment segment) {
+        evicted.remove(segment);
     }
 
     public boolean hasPendingEviction() {
-        return log.segments()[0].baseOffset() < evictBefore;
+        return !evicted.isEmpty()
+                && evicted.stream().anyMatch(segment -> findCopy(segment).isPresent());
     }
 
     /** Returns the size of the evicted copies that no checkpoint has deleted yet. */
     public long pendingEvictionBytes() {
-        return Arrays.stream(log.segments())
-                .takeWhile(segment -> segment.baseOffset() < evictBefore)
-                .mapToLong(LogSegment::size)
+        return evicted.stream()
+                .filter(segment -> findCopy(segment).isPresent())
+                .mapToLong(TieredSegment::bytes)
                 .sum();
     }
 
     /** Notes that a checkpoint with this state lists all current segments. Call this on the state machine thread. */
     public void beginCheckpoint(LogState state) {
-        if (hasPendingEviction()) {
-            planned = new Eviction(state, evictBefore);
-        }
+        evicted.removeIf(segment -> findCopy(segment).isEmpty());
+        planned = evicted.isEmpty() ? null : new Eviction(state, Set.copyOf(evicted));
     }
 
-    /** Returns the offset before which a recovery from a saved checkpoint needs no local files. */
+    /** Returns whether tiered storage makes a local file unnecessary for a recovery from a saved checkpoint. */
     @SuppressWarnings("ReferenceEquality") // An older checkpoint can have an equal state but fewer tiered segments.
-    long obsoleteBefore(LogState saved) {
+    boolean isObsolete(LogSegment local, LogState saved) {
+        if (findRow(saved.start())
+                .filter(oldest -> local.baseOffset() < oldest.baseOffset())
+                .isPresent()) {
+            // The file has expired. The next local file does not show that if the segments in between are evicted.
+            return true;
+        }
         Eviction eviction = planned;
-        return Math.max(saved.start(), eviction != null && eviction.checkpoint == saved ? eviction.before : 0);
+        return eviction != null
+                && eviction.checkpoint == saved
+                && find(local.baseOffset())
+                        .filter(segment -> eviction.segments.contains(segment) && evicted.contains(segment))
+                        .isPresent();
     }
 }

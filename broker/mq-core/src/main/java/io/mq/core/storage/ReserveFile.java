@@ -2,6 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.file.DiskFullException;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -14,7 +15,8 @@ import java.util.SplittableRandom;
  * checkpoint, and writing a checkpoint itself needs free space.
  *
  * <p>One half is released when the disk is nearly full. The other program may take that space too, so the second half
- * is kept until a topic is deleted or trimmed. The content is never read, and therefore never fsynced.
+ * is kept until a topic is deleted or trimmed, or retention can free as much. The content is never read, and
+ * therefore never fsynced.
  *
  * <p>Not thread-safe.
  */
@@ -38,16 +40,30 @@ public final class ReserveFile {
 
     public ReserveFile(DataDirectory directory, long freeBytesMin) {
         this.disk = directory.disk();
-        this.file = directory.root().resolve("reserve");
+        this.file = directory.reserve();
         this.freeBytesMin = freeBytesMin;
         // Stay well below the minimum, so that released space does not let publishing resume and use it up.
         this.targetBytes = Math.min(BYTES_MAX, freeBytesMin / 4) / STEP_BYTES * STEP_BYTES;
     }
 
-    /** Deletes the file if recovery may need its space, or if it is too large for the current settings. */
-    public void releaseForRecovery() throws IOException {
-        if (disk.exists(file) && (disk.usableBytes(file.getParent()) < freeBytesMin || disk.size(file) > targetBytes)) {
+    /**
+     * Sets the file's size after recovery. A start on a full disk has deleted the file, and {@link #adjust} would not
+     * grow it there. So a part is taken back now, for the next start.
+     */
+    public void recovered() throws IOException {
+        if (disk.exists(file) && disk.size(file) > targetBytes) {
             disk.delete(file);
+        }
+        long usableBytes = disk.usableBytes(file.getParent());
+        if (disk.exists(file) || usableBytes > freeBytesMin + targetBytes) {
+            return;
+        }
+        try {
+            for (long size = 0; size + STEP_BYTES <= Math.min(targetBytes / 4, usableBytes / 3); size += STEP_BYTES) {
+                grow(size);
+            }
+        } catch (DiskFullException e) {
+            LOG.log(Level.WARNING, "Another program has taken the space for {0}", file);
         }
     }
 
@@ -86,6 +102,11 @@ public final class ReserveFile {
     /** Lets the next {@link #adjust} release the second half. */
     public void topicTrimmed() {
         wasTrimmed = true;
+    }
+
+    /** Releases the second half for retention too, if the checkpoint would free at least as much. */
+    public void awaitingDeletion(long bytes) {
+        wasTrimmed |= bytes >= targetBytes / 2;
     }
 
     private void grow(long size) throws IOException {

@@ -1,22 +1,19 @@
 package io.mq.core.storage;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Verifies the checksums of all stored segments in small steps. The aim is to find disk corruption early, while a
- * replica or backup still has an intact copy. A corrupt segment is reported once per pass over the data.
+ * replica or backup still has an intact copy. Findings go to {@link DamagedSegments}.
  *
  * <p>Not thread-safe.
  */
 public final class Scrubber {
 
     private final Supplier<List<SegmentLog>> logs;
-    private final Consumer<IOException> onDamage;
 
     /** The logs that the current pass has not reached yet, or null between passes. */
     private Iterator<SegmentLog> remainingLogs;
@@ -26,13 +23,13 @@ public final class Scrubber {
     /** The segment being verified, or null between segments. */
     private LogSegment segment;
 
+    private SegmentLog log;
+    private LogCursor expected;
     private int position;
     private long passes;
 
-    /** @param onDamage called for each segment that is corrupt or unreadable */
-    public Scrubber(Supplier<List<SegmentLog>> logs, Consumer<IOException> onDamage) {
+    public Scrubber(Supplier<List<SegmentLog>> logs) {
         this.logs = logs;
-        this.onDamage = onDamage;
     }
 
     /** Verifies about {@code bytesMax} more bytes, or fewer if the pass ends first. */
@@ -66,10 +63,12 @@ public final class Scrubber {
                 remainingLogs = null;
                 return false;
             }
-            remainingSegments = List.of(remainingLogs.next().segments()).iterator();
+            log = remainingLogs.next();
+            remainingSegments = List.of(log.segments()).iterator();
         }
         segment = remainingSegments.next();
         position = 0;
+        expected = new LogCursor(segment.baseOffset());
         return true;
     }
 
@@ -78,15 +77,17 @@ public final class Scrubber {
         int from = position;
         boolean isDone;
         try {
-            position = segment.size() == 0 ? 0 : segment.verify(from, bytesMax);
+            boolean checksEnd = log.damage().hasKnownEnd(segment);
+            position = segment.size() == 0 ? 0 : segment.verify(from, bytesMax, expected);
             isDone = position >= segment.size();
-        } catch (NoSuchFileException e) {
-            // Retention has deleted the segment in the meantime.
-            isDone = true;
-        } catch (IOException e) {
-            if (!segment.isReplaced()) {
-                onDamage.accept(e);
+            if (isDone) {
+                segment.requireFile();
             }
+            if (isDone && checksEnd && log.damage().lacksOffsetsAfter(segment, expected.nextOffset())) {
+                throw SegmentLog.notFound(segment, expected.nextOffset());
+            }
+        } catch (IOException e) {
+            log.damage().report(segment, e);
             isDone = true;
         }
         if (isDone) {

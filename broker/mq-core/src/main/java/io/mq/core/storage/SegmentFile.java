@@ -4,6 +4,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NumberedFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,14 +44,24 @@ public record SegmentFile(Path file, long bytes) {
     }
 
     /**
-     * Verifies every batch of a copied segment.
+     * Verifies every batch of a copied segment, and returns the offset after the last one.
      *
      * @throws CorruptFileException at the first corrupt batch
      */
-    public static void verify(Disk disk, Path file) throws IOException {
-        LogInspection.Report report = LogInspection.inspect(disk, file.getParent(), file);
-        if (report.damage().isPresent()) {
-            throw new CorruptFileException(file, 0, report.damage().get());
+    public static long verify(Disk disk, Path file) throws IOException {
+        LogCursor next = new LogCursor(NumberedFile.numberOf(file));
+        LogInspection.verify(disk, file, next);
+        return next.nextOffset();
+    }
+
+    /** Returns whether a segment file exists and is intact up to and including an offset. */
+    public static boolean isIntactThrough(Disk disk, Path file, long offset) throws IOException {
+        LogCursor next = new LogCursor(NumberedFile.numberOf(file));
+        try {
+            LogInspection.verify(disk, file, next);
+        } catch (CorruptFileException | NoSuchFileException e) {
+            // The damage may come after the offset.
         }
+        return next.nextOffset() > offset;
     }
 }

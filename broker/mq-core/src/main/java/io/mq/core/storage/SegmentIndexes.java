@@ -72,7 +72,7 @@ final class SegmentIndexes {
      * Returns the file position from which to scan for {@code offset}. This is the start of the batch that contains the
      * offset, or of an earlier batch.
      */
-    int positionBefore(long offset) throws IOException {
+    int positionBefore(long offset) {
         return (int) offsets.floor(offset, 0);
     }
 
@@ -80,7 +80,7 @@ final class SegmentIndexes {
      * Returns the offset from which to scan for the first record appended at or after {@code timeMillis}. All earlier
      * records are older. Returns {@code otherwise} if the time index has no suitable entry.
      */
-    long offsetBefore(long timeMillis, long otherwise) throws IOException {
+    long offsetBefore(long timeMillis, long otherwise) {
         // Each key is the highest append time up to its offset, so this lookup is correct even if the clock has moved
         // backwards.
         return times.floor(timeMillis - 1, otherwise);

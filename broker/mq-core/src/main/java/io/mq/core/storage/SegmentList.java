@@ -1,9 +1,13 @@
 package io.mq.core.storage;
 
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The segments of a log, in offset order. The list is never empty, and its last segment is the active segment.
@@ -19,7 +23,10 @@ final class SegmentList {
      * Whether the log has been deleted. If so, no segment file may be replaced, because a new log may be using the same
      * paths. Guarded by {@code this}.
      */
-    private boolean isDeleted;
+    private volatile boolean isDeleted;
+
+    /** The obsolete segments whose files could not be deleted. Guarded by {@code this}. */
+    private List<LogSegment> undeleted = List.of();
 
     SegmentList(LogSegment[] segments) {
         this.segments = segments;
@@ -37,6 +44,18 @@ final class SegmentList {
     /** Returns the last segment that starts at or before an offset, or the first segment if all start later. */
     LogSegment segmentFor(long offset) {
         LogSegment[] all = segments;
+        return all[indexFor(all, offset)];
+    }
+
+    /** Returns the segment that follows another, or empty for the active segment. */
+    Optional<LogSegment> after(LogSegment segment) {
+        LogSegment[] all = segments;
+        int at = indexFor(all, segment.baseOffset());
+        int next = all[at].baseOffset() > segment.baseOffset() ? at : at + 1;
+        return next < all.length ? Optional.of(all[next]) : Optional.empty();
+    }
+
+    private static int indexFor(LogSegment[] all, long offset) {
         int low = 0;
         int high = all.length - 1;
         while (low < high) {
@@ -47,7 +66,7 @@ final class SegmentList {
                 high = middle - 1;
             }
         }
-        return all[low];
+        return low;
     }
 
     synchronized void add(LogSegment next) {
@@ -64,6 +83,27 @@ final class SegmentList {
         return isDeleted || List.of(segments).contains(segment);
     }
 
+    /** Returns false if the segment or the log has been deleted, or the segment replaced. Does not block. */
+    boolean isCurrent(LogSegment segment) {
+        return !isDeleted && segmentFor(segment.baseOffset()) == segment;
+    }
+
+    /** Changes a segment's file, which is neither deleted nor replaced in the meantime. */
+    synchronized void change(LogSegment segment, Action change) throws IOException {
+        if (!isCurrent(segment)) {
+            throw new IOException(segment.file() + " has been deleted or replaced");
+        }
+        change.run();
+    }
+
+    void insertAfter(LogSegment segment, LogSegment inserted) throws IOException {
+        change(segment, () -> {
+            List<LogSegment> more = new ArrayList<>(List.of(segments));
+            more.add(more.indexOf(segment) + 1, inserted);
+            segments = more.toArray(LogSegment[]::new);
+        });
+    }
+
     /** Replaces a segment's file. Returns false if the segment or the log has been deleted. */
     synchronized boolean replace(LogSegment segment, Path file, int size) throws IOException {
         int at = List.of(segments).indexOf(segment);
@@ -77,19 +117,45 @@ final class SegmentList {
     }
 
     /**
-     * Removes and returns the segments that end at or before an offset. Keeps the checkpoint's active segment, which
+     * Removes and returns the segments that have expired or are evicted. Keeps the checkpoint's active segment, which
      * recovery needs.
      */
-    synchronized List<LogSegment> takeObsolete(LogState checkpoint, long before) {
+    private synchronized List<LogSegment> takeObsolete(LogState checkpoint, LogTier tier) {
         LogSegment[] all = segments;
-        int count = 0;
-        while (count < all.length - 1
-                && all[count + 1].baseOffset() <= before
-                && all[count].baseOffset() < checkpoint.activeBase()) {
-            count++;
+        List<LogSegment> obsolete = new ArrayList<>();
+        List<LogSegment> kept = new ArrayList<>(all.length);
+        for (int i = 0; i < all.length; i++) {
+            boolean isObsolete = i < all.length - 1
+                    && all[i].baseOffset() < checkpoint.activeBase()
+                    && (all[i + 1].baseOffset() <= checkpoint.start() || tier.isObsolete(all[i], checkpoint));
+            (isObsolete ? obsolete : kept).add(all[i]);
         }
-        segments = Arrays.copyOfRange(all, count, all.length);
-        return List.of(all).subList(0, count);
+        segments = kept.toArray(LogSegment[]::new);
+        return obsolete;
+    }
+
+    /** Deletes the obsolete segments. A failure does not stop the others, and the next call tries again. */
+    void deleteObsolete(LogState checkpoint, LogTier tier) throws IOException {
+        List<LogSegment> obsolete = new ArrayList<>(takeObsolete(checkpoint, tier));
+        synchronized (this) {
+            obsolete.addAll(isDeleted ? List.of() : undeleted);
+            undeleted = List.of();
+        }
+        IOException failure = null;
+        for (LogSegment segment : obsolete) {
+            try {
+                segment.delete();
+            } catch (IOException e) {
+                failure = e;
+                synchronized (this) {
+                    undeleted = Stream.concat(undeleted.stream(), Stream.of(segment))
+                            .toList();
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     void delete() throws IOException {

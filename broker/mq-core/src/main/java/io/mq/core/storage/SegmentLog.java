@@ -6,6 +6,7 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -41,6 +42,7 @@ public final class SegmentLog {
     private final SegmentList segments;
     private final LogTier tier = new LogTier(this);
     private final ColdReads cold;
+    private final LogDamage damage;
 
     /** The first readable offset. Invariant: start <= end. */
     private volatile long start;
@@ -88,6 +90,7 @@ public final class SegmentLog {
         this.recovery = new LogRecovery(storage, directory, state);
         this.segments = new SegmentList(recovery.open());
         this.cold = new ColdReads(storage, segments, tier);
+        this.damage = new LogDamage(this, segments, cold);
         this.start = state.start();
         this.end = state.end();
         this.appended = state.end();
@@ -118,6 +121,7 @@ public final class SegmentLog {
     public long completeRecovery() throws IOException {
         long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), tier.end());
         recovery = null;
+        damage.checkFirstUntiered();
         return cutBytes;
     }
 
@@ -140,6 +144,10 @@ public final class SegmentLog {
 
     public LogTier tier() {
         return tier;
+    }
+
+    public LogDamage damage() {
+        return damage;
     }
 
     /** Returns the total size of all segments, whether local or tiered. */
@@ -373,25 +381,36 @@ public final class SegmentLog {
             if (tier.skipGap(offset) > offset) {
                 throw CorruptFileException.ofKnownGap(directory, offset, tier.skipGap(offset));
             }
-            CorruptFileException damage = null;
+            IOException failure = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);
                 if (!slice.isEmpty()) {
                     return slice;
                 }
-            } catch (CorruptFileException e) {
-                damage = e;
             } catch (NoSuchFileException e) {
                 // Retention may have advanced the start offset and deleted the file during the read.
                 if (offset < start) {
                     throw new OffsetOutOfRangeException(offset, start, end);
                 }
+            } catch (IOException e) {
+                failure = e;
             }
             // The read failed, but the data may be intact: rewriting a segment changes the file positions of its
             // batches. Retry if the read used a cached position or a segment that has since been replaced. Otherwise
             // report the corruption.
             if (!cursor.clearCachedPosition() && segments.isPresent(segment)) {
-                throw damage != null ? damage : notFound(segment, offset);
+                failure = failure != null ? failure : notFound(segment, offset);
+                damage.report(segment, failure);
+                // The tiered object serves reads until the repair has tried it.
+                boolean isUntried = storage.damaged()
+                        .find(segment)
+                        .flatMap(DamagedSegment::outcome)
+                        .isEmpty();
+                tiered = isUntried ? tier.find(offset) : Optional.empty();
+                if (tiered.isEmpty() || storage.cache().get() == null) {
+                    throw failure;
+                }
+                return cold.read(tiered.get(), cursor, bytesMax, buffers);
             }
         }
     }
@@ -416,9 +435,9 @@ public final class SegmentLog {
      *
      * @param bytesBefore the position of the invalid data within the slice
      */
-    public CorruptFileException damaged(LogSlice slice, int bytesBefore, String damage) {
+    public CorruptFileException damaged(LogSlice slice, int bytesBefore, String finding) {
         return new CorruptFileException(
-                LogSegment.logFile(directory, slice.segmentBase()), (long) slice.position() + bytesBefore, damage);
+                LogSegment.logFile(directory, slice.segmentBase()), (long) slice.position() + bytesBefore, finding);
     }
 
     /**
@@ -434,34 +453,47 @@ public final class SegmentLog {
             if (tiered.maxTimeMillis() < timeMillis) {
                 olderBefore = tiered.endOffset();
             } else if (segments.segmentFor(tiered.baseOffset()).baseOffset() == tiered.baseOffset()) {
+                // A skipped segment's latest time is only a bound, and the next local file may be far ahead.
+                limit = Math.min(limit, tiered.endOffset());
                 break;
             } else {
                 return Math.max(cold.offsetAtTime(tiered, timeMillis), start);
             }
         }
-        for (int i = 0; i < all.length; i++) {
+        for (int i = 0; i < all.length && all[i].baseOffset() < limit; i++) {
             try {
                 long offset =
                         all[i].size() == 0 || all[i].baseOffset() < olderBefore ? -1 : all[i].offsetAtTime(timeMillis);
                 if (offset >= 0) {
                     return Math.max(offset, start);
                 }
-            } catch (NoSuchFileException e) {
+            } catch (IOException e) {
                 if (!segments.isPresent(all[i])) {
                     return offsetAtTime(timeMillis);
                 }
-                boolean isExpired = i + 1 < all.length && all[i + 1].baseOffset() <= start;
-                if (!isExpired) {
-                    throw e;
+                damage.report(all[i], e);
+                if (endOf(all[i]) > start && timeAfter(all[i]) >= timeMillis) {
+                    throw e instanceof NoSuchFileException ? notFound(all[i], all[i].baseOffset()) : e;
                 }
-            } catch (CorruptFileException e) {
-                if (segments.isPresent(all[i]) || !all[i].isReplaced()) {
-                    throw e;
-                }
-                return offsetAtTime(timeMillis);
             }
         }
         return limit;
+    }
+
+    /**
+     * Returns the append time of the record that follows a segment. If that record is damaged, uses the segment's own
+     * last record, and then the later segments.
+     */
+    long timeAfter(LogSegment segment) {
+        for (var next = segments.after(segment); next.isPresent(); next = segments.after(next.get())) {
+            long base = next.get().baseOffset();
+            OptionalLong time = findAppendTime(base);
+            time = time.isPresent() ? time : findAppendTime(base - 1);
+            if (time.isPresent()) {
+                return time.getAsLong();
+            }
+        }
+        return maxTimeMillis;
     }
 
     /**
@@ -484,22 +516,13 @@ public final class SegmentLog {
         }
     }
 
-    /**
-     * Returns the next offset to try after {@link #read} has found corruption at {@code offset}. This is the end of the
-     * corrupt batch if that is known, and otherwise {@code offset + 1}.
-     */
-    public long endOfDamage(long offset) {
-        if (tier.skipGap(offset) > offset) {
-            return tier.skipGap(offset);
-        }
-        LogSegment segment = segments.segmentFor(offset);
-        try {
-            return cold.find(offset, segment).isPresent() || offset < start
-                    ? offset + 1
-                    : segment.findBatchEnd(offset).orElse(offset + 1);
-        } catch (IOException e) {
-            return offset + 1;
-        }
+    /** Returns the offset up to which readers look for records in a segment. */
+    long endOf(LogSegment segment) {
+        long visibleEnd = end;
+        long next = segments.after(segment).map(LogSegment::baseOffset).orElse(visibleEnd);
+        return tier.findRow(segment.baseOffset())
+                .map(row -> Math.min(next, row.endOffset()))
+                .orElse(next);
     }
 
     /** Returns the segments that retention may delete, oldest first. */
@@ -515,8 +538,7 @@ public final class SegmentLog {
             boolean isLast = i == all.length - 1;
             long next = isLast ? end : all[i + 1].baseOffset();
             if (next > Math.max(start, tieredEnd) && all[i].size() > 0) {
-                LogSegment follower = isLast || all[i + 1].size() == 0 ? null : all[i + 1];
-                pieces.add(new LocalPiece(all[i], next, all[i].size(), follower, maxTimeMillis));
+                pieces.add(new LocalPiece(this, all[i], next, all[i].size()));
             }
         }
         return pieces;
@@ -537,6 +559,7 @@ public final class SegmentLog {
             unforced = null;
         }
         for (LogSegment segment : written) {
+            damage.rescueIfDeleted(segment);
             try {
                 segment.force();
             } catch (NoSuchFileException e) {
@@ -554,17 +577,24 @@ public final class SegmentLog {
 
     /** Deletes the segments that had expired or had been evicted at the last checkpoint. */
     public void deleteObsolete() throws IOException {
-        LogState saved = checkpointed;
-        for (LogSegment segment : segments.takeObsolete(saved, tier.obsoleteBefore(saved))) {
-            segment.delete();
-        }
+        segments.deleteObsolete(checkpointed, tier);
     }
 
-    /**
-     * Returns the base offset of the last checkpoint's active segment. All earlier segments are complete and fsynced.
-     */
-    long completeBefore() {
-        return checkpointed.activeBase();
+    /** Returns whether a segment precedes the last checkpoint's active segment, so that no replay writes to it. */
+    boolean isComplete(LogSegment segment) {
+        return segment.baseOffset() < checkpointed.activeBase();
+    }
+
+    boolean isCurrent(LogSegment segment) {
+        return segments.isCurrent(segment);
+    }
+
+    void change(LogSegment segment, Action change) throws IOException {
+        segments.change(segment, change);
+    }
+
+    LogStorage storage() {
+        return storage;
     }
 
     /** Returns the path of a file that has the segment's name and the given suffix. */

@@ -42,25 +42,36 @@ public final class SegmentRewrite implements Closeable {
         this.disk = log.disk();
         this.path = log.fileBeside(segment, SUFFIX);
         disk.delete(path);
+        // A rewrite that fills the disk would stall the journal, again with every retry.
+        if (disk.usableBytes(path.getParent()) < 2L * segment.size()) {
+            throw new IOException("rewriting %s needs %d free bytes; free some disk space"
+                    .formatted(segment.file(), 2L * segment.size()));
+        }
         this.file = disk.create(path);
         this.cursor = new LogCursor(segment.baseOffset());
     }
 
     /** Returns the total size of a log's unencrypted segments. */
-    public static long plainBytes(SegmentLog log) throws IOException {
+    public static long plainBytes(SegmentLog log) {
         long bytes = 0;
         for (LogSegment segment : log.segments()) {
-            bytes += isPlain(segment) ? segment.size() : 0;
+            bytes += isPlain(log, segment) ? segment.size() : 0;
         }
         return bytes;
     }
 
-    private static boolean isPlain(LogSegment segment) throws IOException {
-        return segment.size() > 0 && !segment.isEncrypted();
+    /** An unreadable segment counts as unencrypted, because that cannot be ruled out. */
+    private static boolean isPlain(SegmentLog log, LogSegment segment) {
+        try {
+            return segment.size() > 0 && !segment.isEncrypted();
+        } catch (IOException e) {
+            log.damage().report(segment, e);
+            return true;
+        }
     }
 
     /**
-     * Starts rewriting the log's oldest unencrypted segment.
+     * Starts rewriting the log's oldest unencrypted segment that awaits no repair.
      *
      * @param transform transforms each batch; must preserve its offsets, record count and append time
      * @return the rewrite, or empty if there is nothing to rewrite. Only segments that were already complete at the
@@ -69,7 +80,9 @@ public final class SegmentRewrite implements Closeable {
     public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> transform)
             throws IOException {
         for (LogSegment segment : log.segments()) {
-            if (segment.baseOffset() < log.completeBefore() && isPlain(segment)) {
+            if (log.isComplete(segment)
+                    && isPlain(log, segment)
+                    && !log.damage().awaitsRepair(segment.baseOffset())) {
                 return Optional.of(new SegmentRewrite(log, segment, transform));
             }
         }
@@ -77,7 +90,7 @@ public final class SegmentRewrite implements Closeable {
     }
 
     /** Returns whether a file is the temporary file of an interrupted rewrite. */
-    static boolean isLeftover(Path file) {
+    public static boolean isLeftover(Path file) {
         return NumberedFile.hasSuffix(file, SUFFIX);
     }
 
@@ -93,7 +106,13 @@ public final class SegmentRewrite implements Closeable {
      * @throws CorruptFileException if the original segment is corrupt; that segment is left unchanged
      */
     public boolean advance(int bytesMax) throws IOException {
-        LogSlice slice = segment.read(cursor, bytesMax, ByteBuffer::allocate);
+        LogSlice slice;
+        try {
+            slice = segment.read(cursor, bytesMax, ByteBuffer::allocate);
+        } catch (IOException e) {
+            log.damage().report(segment, e);
+            throw e;
+        }
         if (slice.isEmpty()) {
             file.force();
             verify();

@@ -38,6 +38,11 @@ public final class SegmentSalvage {
         }
     }
 
+    /** Returns the position of the first batch after a damaged header, or one without room for a batch before end. */
+    static int findNextBatch(DiskFile file, int damaged, int end) throws IOException {
+        return (int) new SegmentSalvage(file, end).nextHeader(damaged);
+    }
+
     private long scan(long baseOffset, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {
         long next = baseOffset;
         for (long at = 0; at + RecordBatch.HEADER_BYTES <= size; ) {

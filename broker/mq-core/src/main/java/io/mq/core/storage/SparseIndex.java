@@ -1,6 +1,5 @@
 package io.mq.core.storage;
 
-import io.mq.core.file.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -82,7 +81,7 @@ final class SparseIndex {
         }
     }
 
-    /** Writes the buffered entries to the file, or discards them if the disk is full. */
+    /** Writes the buffered entries to the file, or discards them if that fails. */
     synchronized void flush() throws IOException {
         if (pendingUsed == 0) {
             return;
@@ -95,8 +94,10 @@ final class SparseIndex {
             openIfNeeded(lease);
             lease.file().writeFully(entries.flip(), (long) stored * ENTRY_BYTES);
             stored += pendingUsed / 2;
-        } catch (DiskFullException e) {
-            // Losing index entries is harmless: it only makes lookups slower.
+        } catch (IOException e) {
+            // Losing index entries is harmless: it only makes lookups slower. But opening the file may have fsynced
+            // another.
+            files.requireNoFailedForce();
         }
         pending = null;
         pendingUsed = 0;
@@ -106,7 +107,7 @@ final class SparseIndex {
      * Returns the value of the last entry whose key is at most {@code key}, or {@code otherwise} if there is no such
      * entry.
      */
-    synchronized long floor(long key, long otherwise) throws IOException {
+    synchronized long floor(long key, long otherwise) {
         for (int i = pendingUsed - 2; i >= 0; i -= 2) {
             if (pending[i] <= key) {
                 return pending[i + 1];
@@ -115,7 +116,7 @@ final class SparseIndex {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             openIfNeeded(lease);
             return floorInFile(lease, key, otherwise);
-        } catch (NoSuchFileException e) {
+        } catch (IOException e) {
             return otherwise;
         }
     }

@@ -44,8 +44,8 @@ public final class Watermark {
     }
 
     public void clear() throws IOException {
-        Optional<Path> present = find();
-        if (present.isPresent()) {
+        // A power failure during a rename can leave both names.
+        for (Optional<Path> present = find(); present.isPresent(); present = find()) {
             disk.delete(present.get());
         }
     }

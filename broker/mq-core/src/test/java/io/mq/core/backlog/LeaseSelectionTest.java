@@ -2,13 +2,13 @@ package io.mq.core.backlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.command.LeaseCommand;
-import io.mq.core.command.LeaseCommand.Admission;
-import io.mq.core.command.LeaseCommand.Arrival;
-import io.mq.core.command.LeaseCommand.Choice;
-import io.mq.core.command.LeaseCommand.Granted;
-import io.mq.core.command.LeaseCommand.Lease;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.Choice;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;

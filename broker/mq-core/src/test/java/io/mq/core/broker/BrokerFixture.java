@@ -20,7 +20,7 @@ import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /** A complete, restartable broker with small files and short maintenance intervals. */
 public final class BrokerFixture implements AutoCloseable {
@@ -139,6 +140,13 @@ public final class BrokerFixture implements AutoCloseable {
     /** Replaces the checkpoint that the next start loads. */
     void replace(StateImage checkpoint) {
         store = new InMemoryCheckpointStore(checkpoint);
+    }
+
+    /** Restarts with a changed checkpoint, as after a restore or recovery. */
+    public Broker restartWith(UnaryOperator<StateImage> change) throws IOException {
+        close();
+        replace(change.apply(store.load()));
+        return start();
     }
 
     public InMemoryCheckpointStore store() {

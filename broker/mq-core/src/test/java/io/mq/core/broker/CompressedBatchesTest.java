@@ -12,7 +12,7 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.Catalog;
+import io.mq.core.state.topic.Catalog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

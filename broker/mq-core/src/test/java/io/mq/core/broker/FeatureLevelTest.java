@@ -9,13 +9,13 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Selection;
 import io.mq.core.queue.WorkRequest;
-import io.mq.core.state.FeatureLevel;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,8 +104,7 @@ class FeatureLevelTest {
     void featuresForJakartaMessagingWaitForTheUpgrade() throws IOException {
         storeDataOfLevel(FeatureLevels.RELEASE_0_4 - 1);
         Broker broker = fixture.start();
-        TopicConfig deleteSettled = TopicConfig.DEFAULTS.withLifetime(
-                new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+        TopicConfig deleteSettled = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
         WorkRequest request = new WorkRequest("topic", "workers", "w", "test", Optional.empty());
         Function<Selection, CompletableFuture<?>> receive =
                 selection -> broker.queues().receive(request.withSelection(selection), 1, Duration.ZERO);

@@ -19,8 +19,8 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.GroupChange;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +97,7 @@ class FilteredReadingTest {
     private void topicTtl(Duration ttl) {
         fixture.broker()
                 .topics()
-                .alter("t", 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.of(ttl), Optional.empty())))
+                .alter("t", 0, TopicConfig.DEFAULTS.with(TopicSetting.TTL, ttl))
                 .join();
     }
 

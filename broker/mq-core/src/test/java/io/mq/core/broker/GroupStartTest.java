@@ -8,7 +8,8 @@ import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.metrics.BrokerListener;
-import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.command.group.SeekCommand.Sought;
+import io.mq.core.config.RetentionSettings;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscription;
@@ -16,6 +17,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.store.RetentionHoldState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -349,5 +351,19 @@ class GroupStartTest {
                         BrokerException.class,
                         refusal -> assertThat(refusal.reason()).isEqualTo(Reason.LIMIT_REACHED));
         join("b", StartPosition.EARLIEST, new RecordingSubscriber(0));
+    }
+
+    @Test
+    void idleGroupIsNotEvictedDuringTheRetentionHold() throws IOException {
+        fixture.create("t", 1);
+        fixture.publish("t", "m");
+        joinAndLeave("idle");
+        fixture.passTime(Duration.ofDays(2));
+        fixture.set("mq.limits.groups-max", "1")
+                .set(RetentionSettings.RETENTION.key(), "1d")
+                .restartWith(RetentionHoldState::withHold);
+
+        assertThatThrownBy(() -> joinAll("new")).hasMessageContaining("mq.limits.groups-max");
+        assertThat(fixture.broker().groups().names()).containsExactly("idle");
     }
 }

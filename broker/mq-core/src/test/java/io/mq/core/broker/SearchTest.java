@@ -9,18 +9,24 @@ import io.mq.batch.Records;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +129,26 @@ class SearchTest {
             Collections.reverse(expected);
             assertThat(allPages(text, 17, Window.ALL, Direction.NEWEST)).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void searchReturnsTheMatchesUpToDamageAndPassesADeclaredGap() throws IOException {
+        IntStream.range(0, 3).forEach(i -> publish(0, List.of(Records.record("m" + i + " ".repeat(40_000)))));
+        broker = fixture.restart();
+        Files.write(root.resolve("shards/0/topics/t-1/0/00000000000000000001.log"), new byte[0]);
+        assertThat(texts(broker.searches()
+                        .search(query("", 9, ""), Window.ALL, Direction.NEWEST)
+                        .join()))
+                .containsExactly("m2");
+
+        fixture.close();
+        StateImage image = fixture.store().load();
+        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+        LogGap.replaceAll(numbers, List.of(new LogGap(new PartitionId(1, 0), 1, 2)));
+        fixture.replace(image.with(FeatureLevel.NUMBERS, numbers));
+        broker = fixture.start();
+        assertThat(allPages("", 9, Window.ALL, Direction.NEWEST)).containsExactly("m2", "m0");
+        assertThat(allPages("", 9, Window.ALL, Direction.OLDEST)).containsExactly("m0", "m2");
     }
 
     @Test

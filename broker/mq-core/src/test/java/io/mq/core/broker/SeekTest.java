@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.publish.Published;
-import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscription;

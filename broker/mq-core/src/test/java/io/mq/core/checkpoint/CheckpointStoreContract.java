@@ -6,25 +6,25 @@ import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.state.Backlogs;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.DelayIndexes;
-import io.mq.core.state.GroupOffset;
-import io.mq.core.state.GroupRecords;
-import io.mq.core.state.PageKey;
-import io.mq.core.state.Placements;
-import io.mq.core.state.ProducerSequences;
-import io.mq.core.state.ProducerSequences.StoredBatch;
-import io.mq.core.state.ProducerState;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.TableDelta;
-import io.mq.core.state.TopicKeys;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.producer.ProducerSequences;
+import io.mq.core.state.producer.ProducerSequences.StoredBatch;
+import io.mq.core.state.producer.ProducerState;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.queue.PageKey;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.TableDelta;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -268,7 +268,13 @@ public abstract class CheckpointStoreContract {
                 .with(
                         GroupRecords.SETTINGS,
                         Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
-                .with(Catalog.LIFETIMES, Map.of(1, new Lifetime(Optional.of(Duration.ZERO), Optional.of(true))))
+                .with(
+                        Catalog.LIFETIMES,
+                        Map.of(
+                                1,
+                                TopicConfig.DEFAULTS
+                                        .with(TopicSetting.TTL, Duration.ZERO)
+                                        .with(TopicSetting.KEEP_UNSETTLED, true)))
                 .with(Backlogs.PAGES, Map.of(new PageKey("g", new PartitionId(1, 2), -1), ByteBuffer.allocate(200_000)))
                 .with(
                         DelayIndexes.PAGES,

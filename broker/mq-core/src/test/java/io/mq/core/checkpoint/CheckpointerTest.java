@@ -9,9 +9,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.DeleteTopicCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.SimulatedDisk.Survival;
@@ -19,14 +20,15 @@ import io.mq.core.journal.Journal;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.GroupOffsets;
-import io.mq.core.state.Logs;
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentRewrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -137,6 +139,61 @@ class CheckpointerTest {
         assertThat(second.tables()).containsOnlyKeys(GroupOffsets.OFFSETS);
         assertThat(second.of(GroupOffsets.OFFSETS).put()).hasSize(1);
         assertThat(second.applied().index()).isEqualTo(6);
+    }
+
+    @Test
+    void undeletableFileAffectsNoOtherTopicAndIsRetried() throws IOException {
+        Topic other = create("other");
+        for (Topic each : List.of(topic, other)) {
+            fixture.data().journal().submit(append(each.partition(0), "m")).join();
+            fixture.data().journal().submit(new DeleteTopicCommand(each.id())).join();
+        }
+        denyDeletions();
+
+        fixture.data().checkpoint();
+        assertThat(segmentFiles()).hasSize(1);
+        assertThatIOException()
+                .isThrownBy(checkpointer()::requireObsoleteFilesDeleted)
+                .withMessageContaining("denied");
+
+        disk.setHook((operation, path) -> {});
+        fixture.data().checkpoint();
+        assertThat(segmentFiles()).isEmpty();
+        checkpointer().requireObsoleteFilesDeleted();
+    }
+
+    @Test
+    void leftoverSegmentsAreDeletedByTheNextStartOrCheckpoint() throws IOException {
+        publish(3);
+        fixture.data()
+                .journal()
+                .submit(new AdvanceLogStartCommand(topic.partition(0), 3))
+                .join();
+        denyDeletions();
+        fixture.data().checkpoint();
+
+        SimulatedDisk after = disk.afterPowerCut(Survival.EVERYTHING, new Random(1));
+        ShardDataFixture.open(after, new InMemoryCheckpointStore(store.load())).close();
+
+        assertThat(after.files()).doesNotContainAnyElementsOf(segmentFiles());
+
+        disk.setHook((operation, path) -> {});
+        fixture.data().checkpoint();
+        assertThat(segmentFiles()).isEmpty();
+    }
+
+    private void denyDeletions() {
+        disk.setHook((operation, path) -> {
+            if (operation == SimulatedDisk.Operation.DELETE && path.toString().contains("/t-1/")) {
+                throw new IOException("denied");
+            }
+        });
+    }
+
+    private List<Path> segmentFiles() {
+        return disk.files().stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .toList();
     }
 
     @Test
@@ -277,15 +334,14 @@ class CheckpointerTest {
             assertThat(uncovered).isPositive();
             failing.failWith(new IOException("database is broken"));
             assertThatIOException().isThrownBy(() -> second.data().checkpoint());
-            assertThat(second.data().checkpointer().lastFailure())
-                    .hasValueSatisfying(e -> assertThat(e).hasMessage("database is broken"));
+            assertThat(second.data().checkpointer().isCheckpointRequested()).isTrue();
             assertThat(second.data().journal().isHealthy()).isTrue();
             assertThat(second.data().checkpointer().uncoveredBytes(second.data().journal()))
                     .as("bytes that a restart would replay after a failed checkpoint")
                     .isEqualTo(uncovered);
             failing.failWith(null);
             second.data().checkpoint();
-            assertThat(second.data().checkpointer().lastFailure()).isEmpty();
+            assertThat(second.data().checkpointer().isCheckpointRequested()).isFalse();
             assertThat(second.data().checkpointer().uncoveredBytes(second.data().journal()))
                     .isZero();
         }
@@ -395,7 +451,7 @@ class CheckpointerTest {
             publish(1500);
             fixture.data().journal().submit(new DeleteTopicCommand(topic.id())).join();
             fixture.data().checkpoint();
-            backup.open(backup.untieredSegments().get(0)).close();
+            backup.open(backup.pieces().get(1)).close();
             create("other");
             assertThat(disk.files())
                     .filteredOn(file -> file.toString().endsWith(".journal"))

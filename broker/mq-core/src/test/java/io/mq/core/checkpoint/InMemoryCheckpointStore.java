@@ -1,10 +1,10 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.state.StateDelta;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateTable;
 import io.mq.core.state.StateTables;
-import io.mq.core.state.TableDelta;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.TableDelta;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

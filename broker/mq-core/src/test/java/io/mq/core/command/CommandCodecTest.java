@@ -8,10 +8,38 @@ import io.mq.batch.Records;
 import io.mq.batch.Seeds;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
-import io.mq.core.command.SeekCommand.Target;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.command.codec.CommandCodec;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.group.AssignPartitionCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.PlacedAppendCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.producer.AdoptProducerCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.PurgeQueueCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.store.CommitSnapshotCommand;
+import io.mq.core.command.store.CutCommand;
+import io.mq.core.command.store.ResumeRetentionCommand;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Placement;
 import io.mq.core.message.QueueId;
@@ -20,6 +48,7 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.QueueCommandMix;
 import io.mq.core.state.TransactionCommandMix;
 import java.nio.ByteBuffer;
@@ -35,10 +64,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
@@ -53,10 +82,9 @@ class CommandCodecTest {
             OptionalInt.of(Integer.MAX_VALUE),
             Optional.of(false));
 
-    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.withLifetime(
-            new Lifetime(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(true)));
+    private static final TopicConfig DELETING = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
     private static final TopicConfig WITH_LIFETIME =
-            FULL_CONFIG.withLifetime(new Lifetime(Optional.of(Duration.ofDays(1)), Optional.of(false)));
+            FULL_CONFIG.with(TopicSetting.TTL, Duration.ofDays(1)).with(TopicSetting.KEEP_UNSETTLED, false);
 
     private static final User ALICE = new User("Alice Ö.", Optional.of("hash"), Set.of("admin", "other"), "");
 
@@ -140,13 +168,29 @@ class CommandCodecTest {
 
     @Test
     void examplesCoverEveryCommandType() {
-        Set<Class<?>> examples = commands().map(Command::getClass).collect(Collectors.toSet());
-        examples.add(AppendCommand.class);
-        queueCommands(new Random(1)).forEach(command -> examples.add(command.getClass()));
-        assertThat(examples)
-                .isEqualTo(Stream.of(CommandType.values())
-                        .map(CommandType::command)
-                        .collect(Collectors.toSet()));
+        for (CommandType type : CommandType.values()) {
+            assertThat(CommandSamples.of(type)).isExactlyInstanceOf(CommandCodec.classOf(type));
+        }
+    }
+
+    /** A released node stops at a command that it does not know. Add a line for each release, and change none. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19",
+        "2, ''",
+        "3, 20 21 30 31 32 33",
+        "4, 40 41",
+        "5, 42 43 44",
+        "6, 50 51 52 53 54 55 56 57 58 60 61 62",
+        "7, ''",
+        "8, 22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114"
+    })
+    void releasedFeatureLevelsAreClosed(int level, String numbers) {
+        assertThat(Stream.of(CommandType.values())
+                        .filter(type -> type.level() == level)
+                        .map(type -> Byte.toString(type.number())))
+                .as("commands of the released level %d; a new command needs an unreleased level", level)
+                .containsExactlyInAnyOrder(numbers.isEmpty() ? new String[0] : numbers.split(" "));
     }
 
     @Test

@@ -1,5 +1,10 @@
 package io.mq.core.command;
 
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.group.DeleteFencedGroupCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import java.util.List;

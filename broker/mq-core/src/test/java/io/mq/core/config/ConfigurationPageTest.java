@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigurationPageTest {
 
-    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
+    private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
 
     @Test
     void referencePageMatchesSettingDefinitions() throws IOException {

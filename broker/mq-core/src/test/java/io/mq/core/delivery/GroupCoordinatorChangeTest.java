@@ -3,7 +3,7 @@ package io.mq.core.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
@@ -106,7 +106,7 @@ class GroupCoordinatorChangeTest {
         executor.runAll();
         assertThat(rejoined.held).isEqualTo(a.held);
 
-        fixture.passTime(Claims.WAIT);
+        fixture.passTime(RejoinClaims.WAIT);
         coordinator.endWaits();
         executor.runAll();
 

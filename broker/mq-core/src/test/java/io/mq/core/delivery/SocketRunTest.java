@@ -2,7 +2,7 @@ package io.mq.core.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Topic;
 import java.io.IOException;

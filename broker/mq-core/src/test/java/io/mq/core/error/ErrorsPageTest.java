@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ErrorsPageTest {
 
-    private static final Path PAGE = Path.of("../docs/reference/errors.md");
+    private static final Path PAGE = Path.of("../../docs/reference/errors.md");
 
     @Test
     void theReferenceListsEveryReasonWithItsStatus() throws IOException {

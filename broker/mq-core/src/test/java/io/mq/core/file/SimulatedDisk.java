@@ -183,6 +183,21 @@ public final class SimulatedDisk implements Disk {
         setContent(file, content);
     }
 
+    /** Durably removes a file without calling the hook, as another program would. Open handles keep working. */
+    public synchronized void lose(Path file) {
+        names.remove(file);
+        durableNames.remove(file);
+        pendingNames.values().forEach(changes -> changes.removeIf(change -> change.name.equals(file)));
+    }
+
+    public synchronized long usedBytes() {
+        long used = 0;
+        for (Inode inode : names.values()) {
+            used += inode.content.length;
+        }
+        return used;
+    }
+
     /** All files, sorted. */
     public synchronized List<Path> files() {
         return List.copyOf(names.keySet());
@@ -333,9 +348,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized long usableBytes(Path directory) {
-        long used =
-                names.values().stream().mapToLong(inode -> inode.content.length).sum();
-        return Math.max(0, capacity - used);
+        return Math.max(0, capacity - usedBytes());
     }
 
     private final class SimulatedFile implements DiskFile {
@@ -384,7 +397,11 @@ public final class SimulatedDisk implements Disk {
         public void force() throws IOException {
             synchronized (SimulatedDisk.this) {
                 hook.before(Operation.FORCE, path);
-                inode.durable = inode.content.clone();
+                for (Pending change : inode.pending) {
+                    inode.durable = change.bytes == null
+                            ? Arrays.copyOf(inode.durable, (int) change.position)
+                            : written(inode.durable, change.position, change.bytes, 0, change.bytes.length);
+                }
                 inode.pending.clear();
             }
         }

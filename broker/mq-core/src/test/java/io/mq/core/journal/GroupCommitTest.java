@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
-import io.mq.core.command.AppendCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
-import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.codec.CommandCodec;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.log.AppendCommand;
 import io.mq.core.message.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -290,4 +290,44 @@ class JournalFilesTest {
         }
         assertThat(replay(disk, 12)).hasSize(12);
     }
+
+    @Test
+    void releasingUnusedSpaceKeepsEveryCommand() throws IOException {
+        for (int count = 0; count < 10; count++) {
+            JournalTrace trace = JournalTrace.of(count);
+            long usableBytes = trace.disk().usableBytes(DIRECTORY);
+
+            FileJournal.releaseUnusedSpace(trace.disk(), DIRECTORY);
+
+            assertThat(trace.disk().usableBytes(DIRECTORY)).isGreaterThan(usableBytes);
+            assertThat(replay(trace.disk(), 0)).isEqualTo(trace.commands());
+        }
+    }
+
+    @Test
+    void releasingUnusedSpaceLeavesADamagedFileForRecovery() throws IOException {
+        JournalTrace trace = JournalTrace.of(3);
+        JournalTrace.Place first = trace.blocks().get(0);
+        trace.disk().flipBit(first.file(), 8L * (first.from() + 100));
+        byte[] damaged = trace.disk().content(first.file());
+
+        FileJournal.releaseUnusedSpace(trace.disk(), DIRECTORY);
+
+        assertThat(trace.disk().content(first.file())).isEqualTo(damaged);
+    }
+
+    @Test
+    void recyclingDoesNotUseUpTheSpaceForCheckpoints() throws IOException {
+        disk.createDirectories(DIRECTORY);
+        disk.setCapacity(1 << 20);
+        JournalDirectory directory = new JournalDirectory(disk, DIRECTORY, 64 << 20, new Random(1));
+
+        for (int sequence = 1; sequence <= 5; sequence++) {
+            JournalFile file = directory.prepare(sequence);
+            file.close();
+            directory.retire(file.path());
+        }
+
+        assertThat(disk.usableBytes(DIRECTORY)).isEqualTo(1 << 19);
+    }
 }

@@ -1,9 +1,9 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.DeleteGroupCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.StateMachine;
+import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.util.ArrayList;

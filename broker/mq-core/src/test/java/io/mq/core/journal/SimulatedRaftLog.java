@@ -1,5 +1,6 @@
 package io.mq.core.journal;
 
+import io.mq.batch.Records;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -26,6 +27,9 @@ public final class SimulatedRaftLog {
 
     /** Guarded by {@code this}. */
     private Member leader;
+
+    /** Guarded by {@code this}. */
+    private long firstIndex = 1;
 
     /**
      * Normally null. Otherwise the next proposal fails with {@code OUTCOME_UNKNOWN}, and is actually committed (true)
@@ -122,7 +126,24 @@ public final class SimulatedRaftLog {
 
     /** Opens the log for a node whose checkpoint holds everything up to this position. */
     public synchronized Member join(RaftLog.Replica replica, LogPosition checkpoint) {
+        if (checkpoint.index() > last.index()) {
+            // The checkpoint comes from a restore, so the log starts after it.
+            last = new LogPosition(last.term(), checkpoint.index());
+            firstIndex = checkpoint.index() + 1;
+        }
         return new Member(replica, entriesUpTo(checkpoint));
+    }
+
+    /** Visits all entries, including the empty one that starts each term, as {@code mq recover} reads them. */
+    public synchronized void read(JournalSalvage.Visitor visitor) throws IOException {
+        long index = firstIndex;
+        for (Committed each : entries) {
+            while (index < each.position.index()) {
+                visitor.visit(index++, List.of());
+            }
+            visitor.visit(
+                    index++, JournalSalvage.decode(Records.content(each.entry)).orElseThrow());
+        }
     }
 
     private int entriesUpTo(LogPosition position) {

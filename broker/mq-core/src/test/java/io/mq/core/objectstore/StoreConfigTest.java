@@ -49,6 +49,10 @@ class StoreConfigTest {
         "endpoint, http://id:hunter2@localhost, without credentials",
         "access-key, '', needs either",
         "secret-key, hunter2$X, unexpanded",
+        "credentials-source, container, cannot be combined",
+        "credentials-source, instance, web-identity",
+        "server-side-encryption, yes, sse-kms",
+        "kms-key-id, alias/mq, needs mq.store.server-side-encryption",
         "credentials-file, keys, needs either"
     })
     void invalidSettingIsRefusedWithoutRevealingSecrets(String name, String value, String message) {

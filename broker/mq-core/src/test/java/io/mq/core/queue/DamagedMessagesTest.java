@@ -7,17 +7,22 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.core.backlog.Loss;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
+import io.mq.core.message.PartitionId;
 import io.mq.core.queue.Settlement.Action;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.storage.LogState;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,15 +44,7 @@ class DamagedMessagesTest extends QueueFixture {
     /** Flips a bit in the first segment of a log while the broker is stopped. A second call restores the bit. */
     private void flip(String topic, String log, ToIntFunction<String> position) throws IOException {
         fixture.close();
-        Path segment;
-        try (Stream<Path> files = Files.walk(fixture.root())) {
-            segment = files.filter(file -> file.toString().matches(".*/%s-\\d+/%s/0+\\.log".formatted(topic, log)))
-                    .findAny()
-                    .orElseThrow();
-        }
-        byte[] content = Files.readAllBytes(segment);
-        content[position.applyAsInt(new String(content, StandardCharsets.ISO_8859_1))] ^= 1;
-        Files.write(segment, content);
+        flipInPlace(topic, log, position);
         fixture.start();
     }
 
@@ -138,26 +134,64 @@ class DamagedMessagesTest extends QueueFixture {
         await().untilAsserted(() -> assertThat(received).containsExactly("last"));
         awaitCount(DeliveryState.PARKED, 3);
         assertThat(problems()).singleElement().asString().contains("offset 1 to 3;");
+        await().untilAsserted(
+                        () -> assertThat(fixture.broker().status().health().problems())
+                                .anyMatch(problem -> problem.startsWith("damaged messages cannot be delivered")));
     }
 
     @Test
-    void restoredMessageIsDeliveredOnceItIsFreed() throws IOException {
-        publish(record("<job>"));
-        damage("0", "<job");
-        assertThat(receive(1)).isEmpty();
-        awaitCount(DeliveryState.PARKED, 1);
+    void restoredMessagesAreDeliveredWithoutAnOperator() throws IOException {
+        publish(record("<read>"));
+        settle(receive(1), Action.RELEASE);
+        publish(5000, i -> record("<many>"));
+        damage("0", "<read");
+        damage("0", "<many");
+        await().until(() -> receive(1000).isEmpty() && statistics().count(DeliveryState.PARKED) == 5001);
+        assertThat(statistics().stateBytes()).isLessThan(200_000);
 
-        damage("0", "<job");
-        queues().operations()
-                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
-                .join();
+        damage("0", "<read");
+        damage("0", "<many");
 
-        assertThat(texts(receive(1))).containsExactly("<job>");
+        awaitCount(DeliveryState.READY, 5001);
+        assertThat(texts(receive(2))).containsExactly("<read>", "<many>");
         assertThat(problems()).isEmpty();
     }
 
     @Test
-    void damagedMessageBlocksRetentionOnlyIfParkedByConsumer() throws IOException {
+    void damagedDeadMessagesStopNeitherOtherDeadLettersNorAPurge() throws IOException {
+        publish(1000, i -> record("<dead>"));
+        publish(record("sound"));
+        List<LeasedMessage> damaged = receive(1000);
+        List<LeasedMessage> sound = receive(1);
+        damage("0", "<dead");
+
+        settle(damaged, Action.REJECT);
+        settle(sound, Action.REJECT);
+
+        await().untilAsserted(
+                        () -> assertThat(fixture.broker().status().health().problems())
+                                .anyMatch(problem -> problem.startsWith("dead letters cannot be written")));
+        assertThat(fixture.fetch(TOPIC + ".dlq", 0, 0)).containsExactly("sound");
+        assertThat(Trims.trim(fixture.broker(), TOPIC, StartPosition.LATEST, Trims.NOW)
+                        .groups())
+                .containsExactly(new Purged.Group(GROUP, new Loss(0, 0, 0, 0, 1000)));
+    }
+
+    @Test
+    void lostScheduledMessageIsDroppedWhenTheDiskIsFull() throws IOException {
+        publish(IN_A_MINUTE, List.of(record("<later>")));
+        fixture.set("mq.storage.free-bytes-min", "1024GiB");
+        damage("0.1", "<later");
+        fixture.passTime(Duration.ofMinutes(1));
+
+        await().until(() -> {
+            fixture.passNanoTime(DamagedRecords.RETRY);
+            return fixture.broker().topics().describe(TOPIC).scheduled() == 0;
+        });
+    }
+
+    @Test
+    void retentionWaitsForAMessageThatAConsumerParkedUntilItIsLost() throws IOException {
         publish(record("<parked>"));
         settle(receive(1), Action.PARK);
         publish(record("<untouched>"));
@@ -171,8 +205,10 @@ class DamagedMessagesTest extends QueueFixture {
 
         awaitCount(DeliveryState.PARKED, 2);
         assertThat(problems()).singleElement().asString().contains("offset 0;");
-        assertThat(skip(0)).isOne();
-        await().until(() -> logStart(TOPIC) == 3);
+        await().until(() -> {
+            fixture.passNanoTime(DamagedRecords.RETRY);
+            return logStart(TOPIC) == 3;
+        });
         assertThat(list(DeliveryState.PARKED))
                 .extracting(listed -> text(listed.message().record()))
                 .containsExactly("sound");
@@ -215,7 +251,7 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
-    void damagedDeadLetterDoesNotAffectOtherDeadLetters() throws IOException {
+    void damagedDeadLetterIsRedrivenFromTheOriginal() throws IOException {
         publish(record("<dead>"), record("sound"));
         settle(receive(1), Action.REJECT);
         settle(receive(1), Action.REJECT);
@@ -224,9 +260,9 @@ class DamagedMessagesTest extends QueueFixture {
         assertThat(list(DeliveryState.DEAD)).hasSize(2);
         redrive(RedriveRequest.Action.START);
 
-        assertThat(texts(receive(5))).containsExactly("sound");
-        awaitCount(DeliveryState.PARKED, 1);
-        assertThat(problems()).singleElement().asString().contains("offset 0;");
+        List<String> received = new ArrayList<>();
+        await().until(() -> received.addAll(texts(receive(5))) && received.size() == 2);
+        assertThat(received).containsExactly("sound", "<dead>");
     }
 
     @Test
@@ -234,6 +270,7 @@ class DamagedMessagesTest extends QueueFixture {
         publish(record("<dead>"));
         settle(receive(1), Action.REJECT);
         redrive(RedriveRequest.Action.START);
+        damage("0", "<dead");
         flip(TOPIC + ".dlq", "0", content -> content.indexOf("<dead>"));
 
         assertThatThrownBy(
@@ -276,5 +313,80 @@ class DamagedMessagesTest extends QueueFixture {
 
         fixture.passTime(Duration.ofMinutes(1));
         await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 1025);
+    }
+
+    @Test
+    void recoveredScheduleWhoseRecordsAreDeletedBlocksNoLaterMessage() throws IOException {
+        publish(new Due.After(Duration.ofSeconds(1)), Collections.nCopies(1025, record("m")));
+        await().until(() -> queues().state()
+                .delayIndexes()
+                .allMatch(delayIndex -> delayIndex.full(1).isEmpty()));
+        fixture.restartWith(image -> {
+            Map<PartitionId, LogState> logs = new HashMap<>(image.rows(Logs.LOGS));
+            logs.replaceAll((id, log) ->
+                    new LogState(log.end(), log.end(), log.activeBase(), log.activeBytes(), log.maxTimeMillis()));
+            return image.with(Logs.LOGS, logs);
+        });
+        publish(new Due.After(Duration.ofSeconds(2)), List.of(record("later")));
+
+        fixture.passTime(Duration.ofSeconds(2));
+
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 1);
+    }
+
+    @Test
+    void deadLetterInAReportedGapIsRedrivenFromTheOriginal() throws IOException {
+        publish(record("<dead>"));
+        settle(receive(1), Action.REJECT);
+        redrive(RedriveRequest.Action.START);
+        flip(TOPIC + ".dlq", "0", content -> content.indexOf("<dead>"));
+        LogGap gap = new LogGap(queues().state().requireTopic(TOPIC + ".dlq").partition(0), 0, 1);
+        fixture.restartWith(image -> {
+            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+            LogGap.replaceAll(numbers, List.of(gap));
+            return image.with(FeatureLevel.NUMBERS, numbers);
+        });
+
+        await().untilAsserted(() ->
+                assertThat(texts(receive(1))).as("%s", statistics()).containsExactly("<dead>"));
+    }
+
+    /** Parks the offsets from 0 on as one range. */
+    private void parkRange(int count) throws IOException {
+        publish(count, i -> record("<many>"));
+        damage("0", "<many");
+        await().until(() -> receive(1).isEmpty() && statistics().count(DeliveryState.PARKED) == count);
+    }
+
+    private int discard(Optional<List<MessagePlace>> named, boolean isDryRun) {
+        return queues().operations()
+                .triage(TOPIC, GROUP)
+                .discard(new DiscardRequest(DeliveryState.PARKED, FailureFilter.ANY, named, Optional.empty(), isDryRun))
+                .join();
+    }
+
+    @Test
+    void discardTakesARangeOnlyAsAWholeAndCountsAllItsMessages() throws IOException {
+        parkRange(500);
+
+        assertThat(discard(Optional.of(List.of(new MessagePlace(0, 7))), false)).isZero();
+        assertThat(discard(Optional.empty(), true)).isEqualTo(500);
+        assertThat(discard(Optional.empty(), false)).isEqualTo(500);
+    }
+
+    @Test
+    void repairedRangeThatWaitsForMemoryIsNoHealthProblem() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "1MiB");
+        parkRange(15_000);
+        await().until(() -> fixture.broker().status().failingTasks() > 0);
+
+        flipInPlace(TOPIC, "0", content -> content.indexOf("<many") + 5);
+
+        await().until(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            return statistics().count(DeliveryState.READY) > 0
+                    && fixture.broker().status().failingTasks() == 0;
+        });
+        assertThat(statistics().count(DeliveryState.PARKED)).isPositive();
     }
 }

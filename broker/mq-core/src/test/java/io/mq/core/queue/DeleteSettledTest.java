@@ -7,8 +7,8 @@ import io.mq.batch.Records;
 import io.mq.core.file.LiveFiles;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Settlement.Action;
 import java.io.File;
 import java.io.IOException;
@@ -22,12 +22,10 @@ import org.junit.jupiter.api.Test;
 class DeleteSettledTest extends QueueFixture {
 
     private void deleteSettled(String topic, boolean keepsUnsettled) {
-        Lifetime lifetime =
-                new Lifetime(Optional.empty(), Optional.of(keepsUnsettled), Optional.empty(), Optional.of(true));
-        fixture.broker()
-                .topics()
-                .alter(topic, 0, TopicConfig.DEFAULTS.withLifetime(lifetime))
-                .join();
+        TopicConfig lifetime = TopicConfig.DEFAULTS
+                .with(TopicSetting.KEEP_UNSETTLED, keepsUnsettled)
+                .with(TopicSetting.DELETE_SETTLED, true);
+        fixture.broker().topics().alter(topic, 0, lifetime).join();
     }
 
     private void publishKilobytes(int count) {

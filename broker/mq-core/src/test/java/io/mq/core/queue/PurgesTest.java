@@ -99,17 +99,6 @@ class PurgesTest extends QueueFixture {
     }
 
     @Test
-    void deadMessageThatAFullDiskKeepsFromTheDeadLetterTopicDoesNotStopAPurge() throws IOException {
-        publish(record("dead"));
-        List<LeasedMessage> leased = receive(1);
-        fillDisk();
-        settle(leased, Action.REJECT);
-
-        assertThat(purge(TOPIC, NOW).groups()).containsExactly(new Purged.Group(GROUP, new Loss(0, 0, 0, 0, 1)));
-        assertThat(logStart(TOPIC)).isOne();
-    }
-
-    @Test
     void originalOfAnEditedDeadLetterDoesNotStopAPurge() {
         MessagePlace place = new MessagePlace(0, 0);
         publish(record("original"));

@@ -18,14 +18,18 @@ import io.mq.core.overview.Stall;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +147,19 @@ abstract class QueueFixture {
         return queues().operations()
                 .redrive(TOPIC, GROUP, RedriveRequest.of(action))
                 .join();
+    }
+
+    /** Flips a bit in the first segment of a log. A second call restores the bit. */
+    void flipInPlace(String topic, String log, ToIntFunction<String> position) throws IOException {
+        Path segment;
+        try (Stream<Path> files = Files.walk(fixture.root().resolve("shards"))) {
+            segment = files.filter(file -> file.toString().matches(".*/%s-\\d+/%s/0+\\.log".formatted(topic, log)))
+                    .findAny()
+                    .orElseThrow();
+        }
+        byte[] content = Files.readAllBytes(segment);
+        content[position.applyAsInt(new String(content, StandardCharsets.ISO_8859_1))] ^= 1;
+        Files.write(segment, content, StandardOpenOption.WRITE);
     }
 
     long logStart(String topic) {

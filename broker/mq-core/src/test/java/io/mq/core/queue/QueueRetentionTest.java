@@ -11,11 +11,12 @@ import io.mq.batch.Records;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class QueueRetentionTest extends QueueFixture {
     private void keepUnsettled() {
         fixture.broker()
                 .topics()
-                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(true))))
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, true))
                 .join();
     }
 
@@ -99,6 +100,35 @@ class QueueRetentionTest extends QueueFixture {
                 .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
                 .join();
         assertThat(texts(receive(5))).containsExactly("set aside");
+    }
+
+    @Test
+    void redrivenAndFreedMessagesSurviveRetention() {
+        publish(record("freed"), record("redriven"), record("unread"));
+        settle(receive(2), Action.PARK);
+        queues().operations()
+                .free(TOPIC, GROUP, List.of(new MessagePlace(0, 0)))
+                .join();
+        redrive(RedriveRequest.Action.START);
+
+        fixture.passTime(BEYOND_RETENTION);
+
+        await().until(() -> logStart(TOPIC) == 3);
+        assertThat(texts(receive(5))).containsExactly("freed", "redriven");
+    }
+
+    @Test
+    void fullDiskStopsNeitherDueMessagesNorDeadLetters() throws IOException {
+        publish(new Due.After(Duration.ofMinutes(1)), List.of(record("later")));
+        assertThat(fixture.broker().topics().describe(TOPIC).bytes()).isPositive();
+        fixture.set("mq.storage.free-bytes-min", "1024GiB").restart();
+
+        fixture.passTime(Duration.ofMinutes(1));
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 1);
+        settle(receive(1), Action.REJECT);
+
+        await().untilAsserted(
+                        () -> assertThat(fixture.fetch(DEAD_LETTERS, 0, 0)).containsExactly("later"));
     }
 
     @Test

@@ -15,9 +15,9 @@ import io.mq.core.memory.Share;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Settlement.Action;
 import java.io.IOException;
 import java.time.Duration;
@@ -358,7 +358,7 @@ class QueuesTest extends QueueFixture {
     void keepUnsettledProtectsUnsettledMessagesFromRetention() {
         fixture.broker()
                 .topics()
-                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(new Lifetime(Optional.empty(), Optional.of(true))))
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, true))
                 .join();
         publish(record("done"), record("waits"));
         settle(receive(1), Action.ACK);

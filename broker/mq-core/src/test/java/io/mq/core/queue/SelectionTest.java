@@ -15,6 +15,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.queue.Settlement.Action;
+import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -481,5 +482,25 @@ class SelectionTest extends QueueFixture {
 
         assertThat(browse("jms:JMSPriority > 4", 10)).containsExactly("high", "highest");
         assertThat(texts(puller.pull(5))).containsExactly("highest", "high");
+    }
+
+    @Test
+    void repairedMessageIsTestedAgain() throws IOException {
+        publish(with("wanted", "color", "red"));
+        publish(with("<other>", "color", "blue"));
+        settle(receive(2), Action.RELEASE);
+        fixture.close();
+        flipInPlace(TOPIC, "0", content -> content.indexOf("<other") + 6);
+        fixture.start();
+        Puller red = new Puller("color = 'red'");
+        assertThat(texts(red.pull(1))).containsExactly("wanted");
+
+        flipInPlace(TOPIC, "0", content -> content.indexOf("<other") + 6);
+        SegmentLog log = queues().state()
+                .log(queues().state().requireTopic(TOPIC).partition(0))
+                .orElseThrow();
+        await().until(() -> log.damage().repairs() > 0);
+
+        assertThat(texts(red.pull(1))).isEmpty();
     }
 }

@@ -11,7 +11,7 @@ import io.mq.core.access.SignIn;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;

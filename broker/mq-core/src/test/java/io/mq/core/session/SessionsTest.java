@@ -20,7 +20,7 @@ import io.mq.core.access.User;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.group.StuckReaders;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.config.TrustedProxies;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;

@@ -11,38 +11,39 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.command.AddTopicKeyCommand;
-import io.mq.core.command.AdvanceLogStartCommand;
-import io.mq.core.command.AlterTopicCommand;
-import io.mq.core.command.AppendCommand;
-import io.mq.core.command.AssignPartitionCommand;
-import io.mq.core.command.BeginStoreEpochCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.CommitOffsetCommand;
 import io.mq.core.command.ConnectionCommandMix;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.DeleteAccessEntryCommand;
-import io.mq.core.command.DeleteGroupCommand;
-import io.mq.core.command.DeleteGroupRecordCommand;
-import io.mq.core.command.DeleteTopicCommand;
-import io.mq.core.command.ExpireProducersCommand;
-import io.mq.core.command.OpenProducerCommand;
-import io.mq.core.command.PurgeQueueCommand;
-import io.mq.core.command.PutAccessEntryCommand;
-import io.mq.core.command.PutAccessEntryCommand.Expected;
-import io.mq.core.command.PutGroupRecordCommand;
-import io.mq.core.command.SeekCommand;
-import io.mq.core.command.SeekCommand.Target;
-import io.mq.core.command.TrimCommand;
-import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.group.AssignPartitionCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.PurgeQueueCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.producer.ProducerSequences;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -281,21 +282,26 @@ final class CommandMix {
 
     private TopicConfig anyConfig() {
         return new TopicConfig(
-                random.nextBoolean()
-                        ? Optional.empty()
-                        : Optional.of(Duration.ofNanos(1_000_000 + random.nextLong(1L << 40))),
-                random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(1 + random.nextInt(1000)),
-                random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(1 + random.nextInt(1000)),
-                random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()),
-                random.nextBoolean() ? Lifetime.UNSET : anyLifetime());
+                        random.nextBoolean()
+                                ? Optional.empty()
+                                : Optional.of(Duration.ofNanos(1_000_000 + random.nextLong(1L << 40))),
+                        random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(1 + random.nextInt(1000)),
+                        random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(1 + random.nextInt(1000)),
+                        random.nextBoolean() ? Optional.empty() : Optional.of(random.nextBoolean()))
+                .plus(random.nextBoolean() ? TopicConfig.DEFAULTS : anyLifetime());
     }
 
-    private Lifetime anyLifetime() {
+    private TopicConfig anyLifetime() {
         return switch (random.nextInt(3)) {
-            case 0 -> new Lifetime(Optional.empty(), Optional.empty(), Optional.of(Duration.ZERO), Optional.of(true));
-            case 1 ->
-                new Lifetime(Optional.empty(), Optional.empty(), Optional.of(TopicConfig.FOREVER), Optional.empty());
-            default -> new Lifetime(Optional.of(Duration.ofSeconds(2)), Optional.of(true));
+            case 0 ->
+                TopicConfig.DEFAULTS
+                        .with(TopicSetting.LOCAL_RETENTION, Duration.ZERO)
+                        .with(TopicSetting.DELETE_SETTLED, true);
+            case 1 -> TopicConfig.DEFAULTS.with(TopicSetting.LOCAL_RETENTION, TopicConfig.FOREVER);
+            default ->
+                TopicConfig.DEFAULTS
+                        .with(TopicSetting.TTL, Duration.ofSeconds(2))
+                        .with(TopicSetting.KEEP_UNSETTLED, true);
         };
     }
 

@@ -3,9 +3,9 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.command.ReleaseClaimCommand;
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Claim.Kind;

@@ -3,10 +3,10 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.command.AppendCommand;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.DeleteSettledCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;

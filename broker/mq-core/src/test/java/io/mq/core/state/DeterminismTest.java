@@ -8,6 +8,7 @@ import io.mq.core.command.Command;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.state.StateFixture.Content;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class DeterminismTest {
 
-    private static final int SEEDS = 20;
+    private static final int SEEDS = 40;
     private static final int COMMANDS = 450;
     private static final List<Survival> SURVIVALS = List.of(Survival.values());
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateImage;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

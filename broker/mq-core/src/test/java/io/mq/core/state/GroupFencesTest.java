@@ -3,8 +3,8 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.command.ConfigureGroupCommand;
-import io.mq.core.command.DeleteFencedGroupCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.DeleteFencedGroupCommand;
 import io.mq.core.message.GroupSettings;
 import java.io.IOException;
 import java.util.Optional;

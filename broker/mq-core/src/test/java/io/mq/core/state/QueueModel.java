@@ -2,10 +2,10 @@ package io.mq.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.command.LeaseCommand.Arrival;
-import io.mq.core.command.LeaseCommand.LeaseDemand;
-import io.mq.core.command.SettleCommand.MessageSettlement;
-import io.mq.core.command.SettleCommand.SettlementAction;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.queue.QueueStatistics;

@@ -7,12 +7,25 @@ import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.state.ProducerSequences.StoredBatch;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.Generations;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.producer.ProducerSequences;
+import io.mq.core.state.producer.ProducerSequences.StoredBatch;
+import io.mq.core.state.producer.ProducerState;
+import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
 import io.mq.core.storage.LogState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -174,7 +187,13 @@ class StateImageCodecTest {
         StateImage queued = placed.with(
                         GroupRecords.SETTINGS,
                         Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
-                .with(Catalog.LIFETIMES, Map.of(1, new Lifetime(Optional.of(Duration.ZERO), Optional.of(true))));
+                .with(
+                        Catalog.LIFETIMES,
+                        Map.of(
+                                1,
+                                TopicConfig.DEFAULTS
+                                        .with(TopicSetting.TTL, Duration.ZERO)
+                                        .with(TopicSetting.KEEP_UNSETTLED, true)));
         assertThat(encoded(queued)[3]).isEqualTo((byte) 7);
         assertThat(decoded(encoded(queued))).isEqualTo(queued);
     }

@@ -3,9 +3,10 @@ package io.mq.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.command.BeginStoreEpochCommand;
-import io.mq.core.command.CommitSnapshotCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.journal.Journal;
+import io.mq.core.state.store.StoreState;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

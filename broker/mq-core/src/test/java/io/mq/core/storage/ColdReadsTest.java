@@ -127,6 +127,16 @@ class ColdReadsTest {
     }
 
     @Test
+    void backwardReaderFreesTheSegmentsThatItHasFinished() throws Exception {
+        for (long offset = RECORDS - 1; offset >= 0; offset--) {
+            tryRead(new LogCursor(offset));
+            tick(1);
+            assertThat(tryRead(new LogCursor(offset))).as("offset %d", offset).isTrue();
+        }
+        assertThat(downloads).isEqualTo(SEGMENTS);
+    }
+
+    @Test
     void moreReadersThanPlacesFinishWithFewRepeatedDownloads() throws Exception {
         Map<LogCursor, Long> ends = new LinkedHashMap<>();
         objects.keySet().forEach(segment -> ends.put(new LogCursor(segment.baseOffset()), segment.endOffset()));
@@ -226,7 +236,7 @@ class ColdReadsTest {
         assertThat(downloads).isEqualTo(SEGMENTS - 1);
         assertThat(log.sizeInBytes()).isEqualTo(RECORDS * 128L);
         assertThat(log.tier().pending()).isEmpty();
-        assertThat(log.tier().nextToEvict()).contains(second);
+        assertThat(log.tier().evictable().findFirst()).contains(second);
     }
 
     @Test

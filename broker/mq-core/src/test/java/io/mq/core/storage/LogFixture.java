@@ -60,7 +60,8 @@ public final class LogFixture {
                 new OpenFiles(seen, 16),
                 ByteBuffer.allocate(700),
                 new TailCache(tailBytesMax),
-                new AtomicReference<>());
+                new AtomicReference<>(),
+                new DamagedSegments());
         return new LogFixture(disk, storage, SegmentLog.open(storage, DIRECTORY, segmentBytes, state));
     }
 
@@ -74,6 +75,10 @@ public final class LogFixture {
 
     public void readTieredThrough(SegmentCache cache) {
         storage.cache().set(cache);
+    }
+
+    public List<DamagedSegment> damaged() {
+        return storage.damaged().all();
     }
 
     public OpenFiles files() {

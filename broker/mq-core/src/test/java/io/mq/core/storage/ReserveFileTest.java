@@ -49,13 +49,13 @@ class ReserveFileTest {
     }
 
     @Test
-    void isDeletedAtStartOnlyIfSpaceIsLow() throws IOException {
-        reserve.releaseForRecovery();
-        assertThat(disk.exists(FILE)).isTrue();
+    void partIsTakenBackAfterAStartOnAFullDisk() throws IOException {
+        SimulatedDisk small = new SimulatedDisk();
+        small.setCapacity(8 * MIB);
 
-        fillDisk();
-        reserve.releaseForRecovery();
-        assertThat(disk.exists(FILE)).isFalse();
+        new ReserveFile(DataDirectory.open(small, ROOT, () -> "n", Instant.EPOCH), 32 * MIB).recovered();
+
+        assertThat(small.size(FILE)).isEqualTo(2 * MIB);
     }
 
     @Test

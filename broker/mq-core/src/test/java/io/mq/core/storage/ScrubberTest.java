@@ -6,7 +6,6 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,14 +19,17 @@ class ScrubberTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final WatchedDisk watched = new WatchedDisk(disk);
-    private final List<IOException> damage = new ArrayList<>();
     private LogFixture fixture;
     private Scrubber scrubber;
 
     @BeforeEach
     void writeLog() throws IOException {
         fixture = LogFixture.open(disk, watched, LogState.NEW).append(RECORDS);
-        scrubber = new Scrubber(() -> List.of(fixture.log()), damage::add);
+        scrubber = new Scrubber(() -> List.of(fixture.log()));
+    }
+
+    private List<String> damage() {
+        return fixture.damaged().stream().map(DamagedSegment::finding).toList();
     }
 
     private void scrubAll() {
@@ -42,7 +44,7 @@ class ScrubberTest {
         AtomicLong read = new AtomicLong();
         watched.setWatcher((file, bytesMax) -> read.addAndGet(bytesMax));
         scrubAll();
-        assertThat(damage).isEmpty();
+        assertThat(damage()).isEmpty();
         assertThat(read.get()).isGreaterThanOrEqualTo(BYTES);
     }
 
@@ -56,9 +58,9 @@ class ScrubberTest {
             log.append(LogFixture.TIME, "x".repeat(random.nextInt(i % 100 == 0 ? 150_000 : 2000)));
         }
         log.log().reveal();
-        scrubber = new Scrubber(() -> List.of(log.log()), damage::add);
+        fixture = log;
         scrubAll();
-        assertThat(damage).isEmpty();
+        assertThat(damage()).isEmpty();
     }
 
     @Test
@@ -69,28 +71,27 @@ class ScrubberTest {
                 byte[] damaged = content.clone();
                 damaged[at] ^= (byte) (1 << at % 8);
                 disk.setContent(file, damaged);
-                damage.clear();
                 scrubAll();
-                assertThat(damage)
+                assertThat(damage())
                         .as("reports of a bit of %s@%d flipped", file, at)
                         .singleElement()
-                        .extracting(Throwable::getMessage)
                         .asString()
                         .startsWith("%s@%d: ".formatted(file, at / 128 * 128));
+                fixture.damaged().get(0).resolved();
             }
             disk.setContent(file, content);
         }
     }
 
     @Test
-    void eachCorruptSegmentIsReportedOncePerPass() throws IOException {
+    void eachCorruptSegmentIsReportedOnce() throws IOException {
         disk.flipBit(fixture.files(".log").get(0), 8 * 500);
         disk.flipBit(fixture.files(".log").get(0), 8 * 900);
         disk.flipBit(fixture.files(".log").get(2), 8 * 500);
         scrubAll();
-        assertThat(damage).hasSize(2);
+        assertThat(damage()).hasSize(2);
         scrubAll();
-        assertThat(damage).hasSize(4);
+        assertThat(damage()).hasSize(2);
     }
 
     @Test
@@ -103,10 +104,9 @@ class ScrubberTest {
             }
         });
         scrubAll();
-        assertThat(damage)
-                .extracting(Throwable::getMessage)
+        assertThat(damage())
                 .satisfiesExactly(
-                        first -> assertThat(first).isEqualTo(unreadable + ": Input/output error"),
+                        first -> assertThat(first).endsWith(unreadable + ": Input/output error"),
                         second -> assertThat(second)
                                 .startsWith(fixture.files(".log").get(1).toString()));
     }
@@ -135,7 +135,7 @@ class ScrubberTest {
         fixture.append(30);
         disk.flipBit(fixture.files(".log").get(4), 8 * 100);
         scrubAll();
-        assertThat(damage).hasSize(1);
+        assertThat(damage()).hasSize(1);
     }
 
     @Test
@@ -145,12 +145,12 @@ class ScrubberTest {
         fixture.log().checkpointed(fixture.forced());
         fixture.log().deleteObsolete();
         scrubAll();
-        assertThat(damage).isEmpty();
+        assertThat(damage()).isEmpty();
     }
 
     @Test
     void passCompletesWhenThereAreNoLogs() throws IOException {
-        Scrubber idle = new Scrubber(List::of, damage::add);
+        Scrubber idle = new Scrubber(List::of);
         idle.advance(1000);
         assertThat(idle.passes()).isEqualTo(1);
     }

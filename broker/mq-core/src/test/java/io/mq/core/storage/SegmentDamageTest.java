@@ -66,7 +66,7 @@ class SegmentDamageTest {
                     .hasMessageContaining("%s@%d: batch ", file, at / 128 * 128);
             assertThat(catchThrowable(() -> found.payloadsFrom(0, 5000))).isInstanceOf(CorruptFileException.class);
             int nextIntact = (int) damagedOffset + 1;
-            assertThat(found.log().endOfDamage(damagedOffset)).isEqualTo(nextIntact);
+            assertThat(found.log().damage().skip(damagedOffset)).isEqualTo(nextIntact);
             if (nextIntact < RECORDS) {
                 assertThat(found.payloadsFrom(nextIntact, 1)).isEqualTo(expected(nextIntact, RECORDS));
             }

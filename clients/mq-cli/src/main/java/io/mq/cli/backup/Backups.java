@@ -10,8 +10,10 @@ import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.Units;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,9 +78,16 @@ public final class Backups {
         }
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");
+        List<String> notes = new ArrayList<>();
         try (Progress progress = new Progress(shell, "restored")) {
             Json config = head.object("config");
             config.find("localRetention").ifPresent(time -> enableTiering(topic, time));
+            RestoredSettings settings =
+                    new RestoredSettings(config, rest.get(topic).object("effectiveConfig"), notes::add);
+            if (!settings.whileRestoring().names().isEmpty()) {
+                rest.send("PATCH", topic, Json.of("config", settings.whileRestoring()));
+            }
+            long startNanos = System.nanoTime();
             Publisher.publish(
                     rest,
                     name,
@@ -93,10 +102,12 @@ public final class Backups {
             groups.restore(rest, name);
             // Apply the topic settings only after the messages are restored. The settings include a message size limit,
             // which older messages may exceed.
-            rest.send("PATCH", topic, Json.of("config", config.with("localRetention", null)));
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+            rest.send("PATCH", topic, Json.of("config", settings.afterRestoring(rest.get(topic), elapsed, groups)));
         } catch (ExitException e) {
             throw e.withOutcome(undo(topic, name));
         }
+        notes.forEach(shell::printStatus);
     }
 
     /**

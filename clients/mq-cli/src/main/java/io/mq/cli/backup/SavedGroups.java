@@ -86,6 +86,16 @@ final class SavedGroups {
         }
     }
 
+    boolean hasOffsets() {
+        return !byPartition.isEmpty();
+    }
+
+    /** Returns whether a restored group starts at the partition's first message. */
+    boolean needFirstMessage(int partition) {
+        return byPartition.getOrDefault(partition, List.of()).stream()
+                .anyMatch(bookmark -> bookmark.restoredOffset == 0);
+    }
+
     /**
      * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because
      * changing them would also affect the group's other topics.

@@ -29,6 +29,16 @@ public final class OptionValues {
         }
     }
 
+    /** Also accepts the word that the CLI prints for no limit. */
+    static final class SizeOrUnlimited implements ITypeConverter<Size> {
+
+        @Override
+        public Size convert(String text) throws Exception {
+            return new Size(
+                    text.equals("unlimited") ? 0 : converter(Units::parseSize).convert(text));
+        }
+    }
+
     /** A time whose relative form, such as 2h, lies in the future. */
     record DueTime(Instant time) {}
 

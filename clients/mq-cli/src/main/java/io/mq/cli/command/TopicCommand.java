@@ -32,6 +32,7 @@ public record TopicCommand(CliInvocation call) {
 
         @Option(
                 names = "--retention-bytes",
+                converter = OptionValues.SizeOrUnlimited.class,
                 paramLabel = "SIZE",
                 description = "How much data each partition retains, such as 10GiB, or 0 for no limit.")
         private Size retentionBytes;

@@ -2,7 +2,10 @@ package io.mq.bench.calls;
 
 import io.mq.bench.calls.CallLoad.Api;
 import io.mq.bench.calls.CallLoad.Step;
+import io.mq.bench.compare.Rounds;
+import io.mq.bench.compare.Samples;
 import io.mq.bench.compare.Summary;
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
@@ -15,15 +18,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,13 +35,20 @@ import picocli.CommandLine.Option;
         description = {
             "Publish one message of 100 B per request with h2load, in steps of 5 s.",
             "Compares the first 10 s of new servers with a warm server, and gRPC's Publish with Ping.",
-            "Takes eight minutes."
+            "With --jar, measures that build instead of this one. Takes eight minutes."
         },
         sortOptions = false)
 public final class CallsCommand implements Callable<Integer> {
 
     private static final int FIRST_SECONDS = 10;
     private static final int STEP_SECONDS = 5;
+
+    /** What a round measures. REST has no ping. */
+    enum Side {
+        NEW_SERVER,
+        WARM_SERVER,
+        PING
+    }
 
     @Option(
             names = "--only",
@@ -64,18 +71,14 @@ public final class CallsCommand implements Callable<Integer> {
             description = "Number of rounds, each of which starts a new server. Default: 5.")
     private int rounds = 5;
 
-    @Option(names = "--jar", paramLabel = "JAR", description = "The server's jar. Default: this build's.")
-    private Optional<Path> jar = Optional.empty();
+    @Mixin
+    private OtherBuildMixin otherBuild;
 
     @Mixin
     private OutputMixin output;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (jar.isPresent() && !Files.isRegularFile(jar.get())) {
-            throw new IOException(
-                    "--jar %s is not a file; specify the mq-server.jar of another build".formatted(jar.get()));
-        }
         H2load.requireInstalled();
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("workload", "calls");
@@ -88,21 +91,22 @@ public final class CallsCommand implements Callable<Integer> {
 
     /** Alternates new servers with a warm one, because a machine's speed can change within a minute. */
     private Map<String, Object> measure(Api api) throws IOException, InterruptedException {
-        List<Step> first = new ArrayList<>();
-        List<Step> warm = new ArrayList<>();
-        List<Step> pings = new ArrayList<>();
+        List<Side> sides = api == Api.GRPC ? List.of(Side.values()) : List.of(Side.NEW_SERVER, Side.WARM_SERVER);
+        Samples<Side, Step> steps = new Samples<>();
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             CallLoad load = startServer(cleanup);
             warmUp(api, load);
-            for (int round = 1; round <= rounds; round++) {
-                first.add(report(api + " new server", firstSeconds(api)));
-                warm.add(report(api + " round " + round, load.publish(api, STEP_SECONDS)));
-                if (api == Api.GRPC) {
-                    pings.add(report("Ping round " + round, load.ping(STEP_SECONDS)));
-                }
-            }
+            Rounds.inOrder(rounds, sides).run((round, side) -> steps.add(side, step(api, load, round, side)));
         }
-        return results(first, warm, pings);
+        return results(steps);
+    }
+
+    private Step step(Api api, CallLoad load, int round, Side side) throws IOException, InterruptedException {
+        return switch (side) {
+            case NEW_SERVER -> report(api + " new server", firstSeconds(api));
+            case WARM_SERVER -> report(api + " round " + round, load.publish(api, STEP_SECONDS));
+            case PING -> report("Ping round " + round, load.ping(STEP_SECONDS));
+        };
     }
 
     private void warmUp(Api api, CallLoad load) throws IOException, InterruptedException {
@@ -123,6 +127,7 @@ public final class CallsCommand implements Callable<Integer> {
     }
 
     private CallLoad startServer(CleanupStack cleanup) throws IOException {
+        Optional<Path> jar = otherBuild.jar();
         Path directory = Files.createTempDirectory("mq-bench");
         cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
         ServerOptions options = ServerOptions.in(directory).asShipped();
@@ -134,37 +139,34 @@ public final class CallsCommand implements Callable<Integer> {
         return CallLoad.prepare(server, client, directory);
     }
 
-    /** Each list has one step per round, but REST has no pings. */
-    static Map<String, Object> results(List<Step> first, List<Step> warm, List<Step> pings) {
+    static Map<String, Object> results(Samples<Side, Step> steps) {
         Map<String, Object> results = new LinkedHashMap<>();
-        results.put("first_10s_per_s", summary(first, Step::perSecond).toResults());
-        results.put("first_10s_to_warm", ratios(first, warm).toResults());
-        results.put("warm_per_s", summary(warm, Step::perSecond).toResults());
+        results.put("first_10s_per_s", rate(steps, Side.NEW_SERVER));
+        results.put("first_10s_to_warm", ratio(steps, Side.NEW_SERVER, Side.WARM_SERVER));
+        results.put("warm_per_s", rate(steps, Side.WARM_SERVER));
         results.put(
                 "warm_cpu_s_per_million",
-                summary(warm, Step::cpuSecondsPerMillion).toResults());
-        if (!pings.isEmpty()) {
-            results.put("ping_per_s", summary(pings, Step::perSecond).toResults());
-            results.put("publish_to_ping", ratios(warm, pings).toResults());
+                steps.summary(Side.WARM_SERVER, Step::cpuSecondsPerMillion).toResults());
+        if (!steps.of(Side.PING).isEmpty()) {
+            results.put("ping_per_s", rate(steps, Side.PING));
+            results.put("publish_to_ping", ratio(steps, Side.WARM_SERVER, Side.PING));
         }
         results.put(
                 "failed",
-                Stream.of(first, warm, pings)
+                Stream.of(Side.values())
+                        .map(steps::of)
                         .flatMap(List::stream)
                         .mapToLong(Step::failures)
                         .sum());
         return results;
     }
 
-    private static Summary ratios(List<Step> steps, List<Step> baseline) {
-        return Summary.of(IntStream.range(0, steps.size())
-                .mapToObj(round ->
-                        steps.get(round).perSecond() / baseline.get(round).perSecond())
-                .toList());
+    private static Map<String, Object> rate(Samples<Side, Step> steps, Side side) {
+        return steps.summary(side, Step::perSecond).toResults();
     }
 
-    private static Summary summary(List<Step> steps, Function<Step, Double> figure) {
-        return Summary.of(steps.stream().map(figure).toList());
+    private static Map<String, Object> ratio(Samples<Side, Step> steps, Side measured, Side reference) {
+        return Summary.of(steps.ratios(measured, reference, Step::perSecond)).toResults();
     }
 
     private Step report(String title, Step step) {

@@ -1,15 +1,12 @@
 package io.mq.bench.compare;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
- * Compares two rates by measuring them alternately over several rounds, so that background load on the machine affects
- * both equally.
+ * The most common use of {@link Rounds}: compares two rates after a warm-up round.
  *
  * @param progress receives one line of text per round
  */
@@ -24,39 +21,27 @@ public record Comparison(Side measured, Side reference, Consumer<String> progres
     /** @param name the label in progress output */
     public record Side(String name, Rate rate) {}
 
-    /** The median rate of each side over all rounds. */
-    public record Medians(double measured, double reference) {
-
-        public double ratio() {
-            return measured / reference;
-        }
-
-        /** Returns both medians and their ratio as named results. */
-        public Map<String, Object> toResults() {
-            return new TreeMap<>(Map.of("measured", measured, "reference", reference, "ratio", ratio()));
-        }
-    }
-
     /**
      * Measures both sides in one discarded warm-up round and then in the given number of rounds.
      *
      * @param rounds at least 1
      */
     public Medians run(int rounds) throws IOException, InterruptedException {
-        List<Double> measuredRates = new ArrayList<>();
-        List<Double> referenceRates = new ArrayList<>();
-        for (int round = 0; round <= rounds; round++) {
-            double referenceRate = reference.rate().perSecond();
-            double measuredRate = measured.rate().perSecond();
-            report(round == 0 ? "warm-up" : "round " + round, measuredRate, referenceRate);
-            if (round > 0) {
-                measuredRates.add(measuredRate);
-                referenceRates.add(referenceRate);
-            }
-        }
-        Medians medians = new Medians(Median.of(measuredRates), Median.of(referenceRates));
+        measure(1, round -> "warm-up");
+        Medians medians = measure(rounds, round -> "round " + round);
         report("median", medians.measured(), medians.reference());
         return medians;
+    }
+
+    private Medians measure(int rounds, IntFunction<String> title) throws IOException, InterruptedException {
+        Samples<Side, Double> rates = new Samples<>();
+        Rounds.inOrder(rounds, List.of(reference, measured)).run((round, side) -> {
+            rates.add(side, side.rate().perSecond());
+            if (side.equals(measured)) {
+                report(title.apply(round), rates.last(measured), rates.last(reference));
+            }
+        });
+        return rates.medians(measured, reference, rate -> rate);
     }
 
     private void report(String title, double measuredRate, double referenceRate) {

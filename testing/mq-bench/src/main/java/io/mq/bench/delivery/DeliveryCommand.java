@@ -3,13 +3,12 @@ package io.mq.bench.delivery;
 import io.mq.bench.compare.Comparison;
 import io.mq.bench.compare.Comparison.Side;
 import io.mq.bench.compare.Median;
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.server.RestartableServer;
 import io.mq.client.ProducerConfig;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "delivery",
         description = {
             "Compare the log group delivery throughput of two server versions on one node.",
-            "Uses full batches, and 1 KiB batches that expose the per-batch overhead."
+            "Uses full batches, and 1 KiB batches that expose the per-batch overhead.",
+            "Without --jar, the baseline is this build too, which shows the measurement noise."
         },
         sortOptions = false)
 public final class DeliveryCommand implements Callable<Integer> {
@@ -41,11 +41,8 @@ public final class DeliveryCommand implements Callable<Integer> {
     /** The number of discarded rounds that let the JIT of both servers warm up. */
     private static final int WARM_UP_ROUNDS = 5;
 
-    @Option(
-            names = "--beside",
-            paramLabel = "JAR",
-            description = "The baseline server's jar. Default: this version, which shows the measurement noise.")
-    private Optional<Path> beside = Optional.empty();
+    @Mixin
+    private OtherBuildMixin otherBuild;
 
     @Option(
             names = "--rounds",
@@ -62,13 +59,9 @@ public final class DeliveryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (beside.isPresent() && !Files.isRegularFile(beside.get())) {
-            throw new IOException(
-                    "--beside %s is not a file; specify the mq-server.jar of another version".formatted(beside.get()));
-        }
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("workload", "delivery");
-        try (RestartableServer reference = RestartableServer.start(beside);
+        try (RestartableServer reference = RestartableServer.start(otherBuild.jar());
                 RestartableServer measured = RestartableServer.start(Optional.empty())) {
             results.put("full_batches_delivered_per_s", compare(measured, reference, FULL_BATCH_BYTES));
             results.put("small_batches_delivered_per_s", compare(measured, reference, SMALL_BATCH_BYTES));

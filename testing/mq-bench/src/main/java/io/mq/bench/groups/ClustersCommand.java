@@ -1,24 +1,22 @@
 package io.mq.bench.groups;
 
 import io.mq.bench.compare.Comparison;
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
-import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Medians;
+import io.mq.bench.compare.Rounds;
+import io.mq.bench.compare.Samples;
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.testkit.cluster.Node;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clusters",
         description = {
-            "Compare a three-node cluster with a single-shard baseline cluster, which may run" + " another version.",
+            "Compare a three-node cluster with a single-shard baseline cluster, which may run another build (--jar).",
             "Measures publish and delivery throughput at 1 KiB, latency at 200 messages/s,"
                     + " memory, and the delay after kill -9 of a leader."
         },
@@ -47,11 +45,8 @@ public final class ClustersCommand implements Callable<Integer> {
             description = "Number of shards in the measured cluster. Default: 1.")
     private int shards;
 
-    @Option(
-            names = "--beside",
-            paramLabel = "JAR",
-            description = "The baseline cluster's server jar. Default: this version.")
-    private Optional<Path> beside = Optional.empty();
+    @Mixin
+    private OtherBuildMixin otherBuild;
 
     @Option(
             names = "--rounds",
@@ -78,7 +73,7 @@ public final class ClustersCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("workload", "clusters");
-        try (DeliveringCluster reference = DeliveringCluster.start(1, beside);
+        try (DeliveringCluster reference = DeliveringCluster.start(1, otherBuild.jar());
                 DeliveringCluster measured = DeliveringCluster.start(shards)) {
             results.put("published_per_s", compare(measured, reference, cluster -> cluster.publish(MESSAGES, BYTES)));
             results.put("delivered_per_s", compare(measured, reference, cluster -> cluster.deliver(GROUPS)));
@@ -87,14 +82,12 @@ public final class ClustersCommand implements Callable<Integer> {
             results.put("p99_ms", compare(measured, reference, ClustersCommand::p99));
             results.put("rss_mib_max", beside((double) measured.residentMegabytesMax(), (double)
                     reference.residentMegabytesMax()));
-            List<DoubleSummaryStatistics> ofMeasured = new ArrayList<>();
-            List<DoubleSummaryStatistics> ofReference = new ArrayList<>();
-            for (int i = 0; i < kills; i++) {
-                ofMeasured.add(gaps(measured));
-                ofReference.add(gaps(reference));
-            }
-            results.put("gap_ms", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMax));
-            results.put("gap_ms_of_best_partition", beside(ofMeasured, ofReference, DoubleSummaryStatistics::getMin));
+            Samples<DeliveringCluster, DoubleSummaryStatistics> gaps = new Samples<>();
+            Rounds.inOrder(kills, List.of(measured, reference)).run((round, side) -> gaps.add(side, gaps(side)));
+            Medians longest = gaps.medians(measured, reference, DoubleSummaryStatistics::getMax);
+            Medians shortest = gaps.medians(measured, reference, DoubleSummaryStatistics::getMin);
+            results.put("gap_ms", longest.toResults());
+            results.put("gap_ms_of_best_partition", shortest.toResults());
         }
         output.print(results, System.out);
         return 0;
@@ -108,12 +101,6 @@ public final class ClustersCommand implements Callable<Integer> {
                         line -> {})
                 .run(rounds)
                 .toResults();
-    }
-
-    private static <T> Map<String, Object> beside(List<T> measured, List<T> reference, Function<T, Double> figure) {
-        return beside(
-                Median.of(measured.stream().map(figure).toList()),
-                Median.of(reference.stream().map(figure).toList()));
     }
 
     private static Map<String, Object> beside(double measured, double reference) {

@@ -1,5 +1,6 @@
 package io.mq.bench.groups;
 
+import io.mq.bench.pace.FixedRate;
 import io.mq.client.ConsumedMessage;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.Message;
@@ -17,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class FixedRateTraffic implements AutoCloseable {
 
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int MESSAGES_PER_SECOND = 200;
     private static final long TIMEOUT_SECONDS = 60;
 
     private final MqClient client;
@@ -59,11 +59,10 @@ final class FixedRateTraffic implements AutoCloseable {
     /** Publishes for the given time, waits for all messages to arrive and returns the delays of each partition. */
     Collection<List<Double>> run(Duration time) throws IOException, InterruptedException {
         Set<Place> before = Set.copyOf(delays.keySet());
-        int count = (int) (time.toNanos() / INTERVAL_NANOS);
-        long due = System.nanoTime();
+        FixedRate rate = new FixedRate(MESSAGES_PER_SECOND);
+        int count = (int) rate.countIn(time);
         for (int i = 0; i < count; i++) {
-            due += INTERVAL_NANOS;
-            LockSupport.parkNanos(due - System.nanoTime());
+            long due = rate.awaitNext();
             var unused = producer.send(
                     Message.of(ByteBuffer.allocate(Long.BYTES).putLong(due).array())
                             .toPartition(i % DeliveringCluster.PARTITIONS));

@@ -1,8 +1,8 @@
 package io.mq.bench.groups;
 
 import io.mq.bench.compare.Comparison;
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
+import io.mq.bench.compare.Medians;
 import io.mq.bench.groups.DeliveringCluster.Work;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;

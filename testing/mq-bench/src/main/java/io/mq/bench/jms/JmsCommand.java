@@ -1,6 +1,8 @@
 package io.mq.bench.jms;
 
-import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Medians;
+import io.mq.bench.compare.Rounds;
+import io.mq.bench.compare.Samples;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
@@ -9,13 +11,13 @@ import io.mq.jms.MqConnectionFactory;
 import io.mq.jms.MqXAConnectionFactory;
 import jakarta.jms.Session;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,8 +95,7 @@ public final class JmsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Map<Workload, List<Double>> mqResults = new LinkedHashMap<>();
-        Map<Workload, List<Double>> artemisResults = new LinkedHashMap<>();
+        Map<String, Object> results;
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             Provider artemis = Artemis.start(bufferTimeoutNanos, query(artemisOptions), cleanup);
             String address = cleanup.register(() -> ServerMixin.start(false, Map.of()))
@@ -102,33 +103,33 @@ public final class JmsCommand implements Callable<Integer> {
                     .address();
             String url = address + query(mqOptions);
             Provider mq = new Provider(new MqConnectionFactory(url), new MqXAConnectionFactory(url));
-            for (int round = 0; round <= rounds; round++) {
-                for (Workload workload : workloads) {
-                    double ofArtemis = measure(workload, artemis);
-                    double ofMq = measure(workload, mq);
-                    output.progress(System.out)
-                            .accept("%-8s %-21s mq %,10.1f   Artemis %,10.1f"
-                                    .formatted(round == 0 ? "warm-up" : "round " + round, workload, ofMq, ofArtemis));
-                    if (round > 0) {
-                        mqResults
-                                .computeIfAbsent(workload, key -> new ArrayList<>())
-                                .add(ofMq);
-                        artemisResults
-                                .computeIfAbsent(workload, key -> new ArrayList<>())
-                                .add(ofArtemis);
-                    }
-                }
-            }
-        }
-        Map<String, Object> results = new LinkedHashMap<>();
-        for (Workload workload : workloads) {
-            double mq = Median.of(mqResults.get(workload));
-            double artemis = Median.of(artemisResults.get(workload));
-            results.put(
-                    workload.toString(), new TreeMap<>(Map.of("mq", mq, "artemis", artemis, "ratio", mq / artemis)));
+            compare(mq, artemis, 1, round -> "warm-up");
+            results = compare(mq, artemis, rounds, round -> "round " + round);
         }
         output.print(results, System.out);
         return 0;
+    }
+
+    private Map<String, Object> compare(Provider mq, Provider artemis, int count, IntFunction<String> title)
+            throws Exception {
+        Map<Workload, Samples<Provider, Double>> byWorkload = new LinkedHashMap<>();
+        Rounds.inOrder(count, List.of(artemis, mq)).run(workloads, (round, workload, side) -> {
+            Samples<Provider, Double> samples = byWorkload.computeIfAbsent(workload, absent -> new Samples<>());
+            samples.add(side, measure(workload, side));
+            if (side.equals(mq)) {
+                output.progress(System.out)
+                        .accept("%-8s %-21s mq %,10.1f   Artemis %,10.1f"
+                                .formatted(title.apply(round), workload, samples.last(mq), samples.last(artemis)));
+            }
+        });
+        Map<String, Object> results = new LinkedHashMap<>();
+        byWorkload.forEach((workload, samples) -> {
+            Medians both = samples.medians(mq, artemis, value -> value);
+            results.put(
+                    workload.toString(),
+                    new TreeMap<>(Map.of("mq", both.measured(), "artemis", both.reference(), "ratio", both.ratio())));
+        });
+        return results;
     }
 
     private static String query(String options) {

@@ -3,7 +3,7 @@ package io.mq.bench.latency;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
-import io.mq.bench.pace.DueTime;
+import io.mq.bench.pace.FixedRate;
 import io.mq.bench.server.Endpoint;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.Message;
@@ -20,18 +20,14 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs one fixed-rate producer and one subscriber on separate connections. Latency is measured from the time when a
- * message should have been sent. A stall that delays sending therefore counts as latency, which avoids coordinated
- * omission.
+ * Runs one {@link FixedRate} producer and one subscriber on separate connections, and measures their latency.
  *
  * <p>Not thread-safe.
  */
 public final class PacedTraffic implements Closeable {
 
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
-
     private final String topic;
-    private final long intervalNanos;
+    private final int perSecond;
     private final int bytes;
     private final ManagedChannel producer;
     private final ManagedChannel consumer;
@@ -51,7 +47,7 @@ public final class PacedTraffic implements Closeable {
      */
     public PacedTraffic(Endpoint server, String topic, int perSecond, int bytes) {
         this.topic = topic;
-        this.intervalNanos = NANOS_PER_SECOND / perSecond;
+        this.perSecond = perSecond;
         this.bytes = bytes;
         this.producer = server.connect();
         this.consumer = server.connect();
@@ -90,11 +86,10 @@ public final class PacedTraffic implements Closeable {
     }
 
     private void publish(Duration duration) throws IOException {
-        long start = System.nanoTime();
-        long count = duration.toNanos() / intervalNanos;
+        FixedRate rate = new FixedRate(perSecond);
+        long count = rate.countIn(duration);
         for (long i = 0; i < count && failure == null; i++) {
-            long due = start + i * intervalNanos;
-            DueTime.await(due);
+            long due = rate.awaitNext();
             publisher.publish(message(due), new Acknowledged(due));
         }
         if (failure != null) {

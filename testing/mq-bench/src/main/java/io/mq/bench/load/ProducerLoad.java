@@ -1,6 +1,6 @@
 package io.mq.bench.load;
 
-import io.mq.bench.pace.DueTime;
+import io.mq.bench.pace.FixedRate;
 import io.mq.bench.server.Endpoint;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
@@ -10,11 +10,11 @@ import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * A producer on its own thread. Each message carries a timestamp for measuring latency. Without a rate limit, this is
- * the actual send time. At a fixed rate, it is the time when the message should have been sent, so that a stall of the
- * producer counts as latency (no coordinated omission).
+ * the actual send time. At a {@link FixedRate}, it is the scheduled send time.
  */
 final class ProducerLoad implements Closeable {
 
@@ -26,7 +26,7 @@ final class ProducerLoad implements Closeable {
 
     private final MqClient client;
     private final Producer producer;
-    private final double intervalNanos;
+    private final double perSecond;
     private final byte[] noise;
     private final LoadShape shape;
     private final Meter acknowledged;
@@ -45,7 +45,7 @@ final class ProducerLoad implements Closeable {
         this.client = server.client();
         this.producer = client.producer(
                 ProducerConfig.builder(topic).compression(shape.codec()).build());
-        this.intervalNanos = perSecond == 0 ? 0 : 1e9 / perSecond;
+        this.perSecond = perSecond;
         this.noise = new byte[shape.bytes()];
         this.shape = shape;
         this.acknowledged = acknowledged;
@@ -62,17 +62,15 @@ final class ProducerLoad implements Closeable {
     }
 
     private void send() {
-        long start = System.nanoTime();
-        long due = start;
+        LongSupplier sendTimes = perSecond > 0 ? new FixedRate(perSecond)::awaitNext : System::nanoTime;
+        long due = 0;
         try {
             for (long i = 0; !isClosing && failure.get() == null; i++) {
-                if (intervalNanos > 0) {
-                    due = start + (long) (i * intervalNanos);
-                    DueTime.await(due);
-                } else if (i % SENDS_PER_STAMP == 0) {
-                    due = System.nanoTime();
+                boolean isTimed = perSecond > 0 || i % SENDS_PER_STAMP == 0;
+                if (isTimed) {
+                    due = sendTimes.getAsLong();
                 }
-                send(due, i, intervalNanos > 0 || i % SENDS_PER_STAMP == 0);
+                send(due, i, isTimed);
             }
         } catch (MqException e) {
             failure.compareAndSet(null, e);

@@ -1,17 +1,21 @@
 package io.mq.bench.neighbours;
 
 import io.grpc.ManagedChannel;
+import io.mq.bench.pace.FixedRate;
 import io.mq.bench.server.Endpoint;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
+import java.util.concurrent.atomic.LongAdder;
 
 /** A misbehaving client that repeats one action at a fixed rate, using one connection and its own topic. */
 abstract class PacedNeighbour implements BadNeighbour {
 
     private final ManagedChannel channel;
     private final int perSecond;
-    private Pace pace;
+    private final LongAdder acts = new LongAdder();
+    private final Thread thread = new Thread(this::run, "bad-neighbour");
+    private volatile boolean isClosing;
 
     PacedNeighbour(Endpoint server, String topic, int perSecond) {
         this(server, topic, perSecond, server);
@@ -42,18 +46,30 @@ abstract class PacedNeighbour implements BadNeighbour {
 
     @Override
     public final void begin() {
-        pace = Pace.start(perSecond, this::act);
+        thread.start();
+    }
+
+    private void run() {
+        FixedRate rate = new FixedRate(perSecond);
+        while (!isClosing) {
+            rate.awaitNext();
+            act();
+            acts.increment();
+        }
     }
 
     @Override
     public long acts() {
-        return pace.acts();
+        return acts.sum();
     }
 
     @Override
     public final void close() {
-        if (pace != null) {
-            pace.close();
+        isClosing = true;
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         channel.shutdownNow();
     }

@@ -2,6 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.compare.Median;
 import io.mq.bench.compare.Verdict;
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.mq.MqPeer;
@@ -9,7 +10,6 @@ import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,11 @@ public final class GuardCommand implements Callable<Integer> {
 
     private static final int WARM_UP_SECONDS = 60;
 
-    @Parameters(paramLabel = "JAR", description = "The mq-server.jar of the baseline.")
-    private Path jar;
+    @Parameters(arity = "0..1", paramLabel = "JAR", description = "The baseline. Short for --jar JAR.")
+    private Path jarParameter;
+
+    @Mixin
+    private OtherBuildMixin otherBuild;
 
     @Option(
             names = "--runs",
@@ -77,10 +80,7 @@ public final class GuardCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.isRegularFile(jar)) {
-            throw new ParameterException(
-                    spec.commandLine(), "%s is not a file; specify the mq-server.jar of another build".formatted(jar));
-        }
+        Path jar = baselineJar();
         if (rounds < Verdict.ROUNDS_MIN) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -104,6 +104,18 @@ public final class GuardCommand implements Callable<Integer> {
         System.out.print(
                 isJsonWanted ? JsonLines.of(outcome, builds, plan.topology()) : ResultTable.of(outcome, builds));
         return judge(outcome.warm(), tolerancePercent / 100.0, comments::println);
+    }
+
+    private Path baselineJar() {
+        try {
+            Optional<Path> option = otherBuild.jar();
+            if (option.isPresent() == (jarParameter != null)) {
+                throw new ParameterException(spec.commandLine(), "specify one baseline, as JAR or as --jar JAR");
+            }
+            return option.isPresent() ? option.get() : OtherBuildMixin.requireFile(jarParameter);
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
     }
 
     /** Prints a verdict on each figure, and returns the exit status. */

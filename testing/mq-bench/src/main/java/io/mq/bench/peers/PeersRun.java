@@ -1,5 +1,6 @@
 package io.mq.bench.peers;
 
+import io.mq.bench.compare.Rounds;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.workload.Sample;
@@ -48,15 +49,11 @@ final class PeersRun {
 
     private Outcome run() throws IOException, InterruptedException {
         try {
-            for (int round = 1; round <= plan.coldRounds(); round++) {
-                coldRound(round);
-            }
+            Rounds.rotating(plan.coldRounds(), plan.brokers()).run(this::coldTurn);
             for (Peer broker : plan.brokers()) {
                 warmUp(broker);
             }
-            for (int round = 1; round <= plan.warmRounds(); round++) {
-                warmRound(round);
-            }
+            Rounds.rotating(plan.warmRounds(), plan.brokers()).run(plan.workloads(), this::warmTurn);
             return outcome;
         } catch (IOException e) {
             if (cleanup.isOver()) {
@@ -71,20 +68,18 @@ final class PeersRun {
         }
     }
 
-    private void coldRound(int round) throws IOException, InterruptedException {
-        for (Peer broker : plan.order(round)) {
-            String title = "cold %d of %d, %s".formatted(round, plan.coldRounds(), broker.name());
-            progress.show(title + ": starting");
-            contestants.put(broker, Contestant.start(broker, plan, cleanup));
-            for (Workload workload : plan.workloads()) {
-                measure(title, broker, workload, outcome.cold());
-            }
-            if (round == plan.coldRounds()) {
-                contestants.get(broker).settle();
-            } else {
-                contestants.clear();
-                cleanup.release();
-            }
+    private void coldTurn(int round, Peer broker) throws IOException, InterruptedException {
+        String title = "cold %d of %d, %s".formatted(round, plan.coldRounds(), broker.name());
+        progress.show(title + ": starting");
+        contestants.put(broker, Contestant.start(broker, plan, cleanup));
+        for (Workload workload : plan.workloads()) {
+            measure(title, broker, workload, outcome.cold());
+        }
+        if (round == plan.coldRounds()) {
+            contestants.get(broker).settle();
+        } else {
+            contestants.clear();
+            cleanup.release();
         }
     }
 
@@ -107,17 +102,10 @@ final class PeersRun {
         contestant.settle();
     }
 
-    private void warmRound(int round) throws IOException, InterruptedException {
-        for (Workload workload : plan.workloads()) {
-            for (Peer broker : plan.order(round)) {
-                measure(
-                        "warm %d of %d, %s".formatted(round, plan.warmRounds(), broker.name()),
-                        broker,
-                        workload,
-                        outcome.warm());
-                contestants.get(broker).settle();
-            }
-        }
+    private void warmTurn(int round, Workload workload, Peer broker) throws IOException, InterruptedException {
+        String title = "warm %d of %d, %s".formatted(round, plan.warmRounds(), broker.name());
+        measure(title, broker, workload, outcome.warm());
+        contestants.get(broker).settle();
     }
 
     private void measure(String title, Peer broker, Workload workload, Results results) throws IOException {

@@ -1,28 +1,24 @@
 package io.mq.bench.peers;
 
+import io.mq.bench.compare.Samples;
 import io.mq.bench.compare.Summary;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Collects the results of all rounds by workload and broker. */
 final class Results {
 
-    private final Map<Workload, Map<String, List<Sample>>> runs = new EnumMap<>(Workload.class);
+    private final Map<Workload, Samples<String, Sample>> runs = new EnumMap<>(Workload.class);
     private final Map<Workload, Map<String, Long>> rssPeaks = new EnumMap<>(Workload.class);
 
     void add(Workload workload, String broker, Sample sample) {
-        runs.computeIfAbsent(workload, absent -> new LinkedHashMap<>())
-                .computeIfAbsent(broker, absent -> new ArrayList<>())
-                .add(sample);
+        runs.computeIfAbsent(workload, absent -> new Samples<>()).add(broker, sample);
     }
 
     /** @param bytes the peak resident memory of the broker's processes during this workload */
@@ -47,21 +43,11 @@ final class Results {
     }
 
     Summary summary(Figure figure, String broker) {
-        return Summary.of(rounds(figure, broker));
+        return runs.get(figure.workload()).summary(broker, figure.value());
     }
 
     /** Returns the figure of {@code broker} divided by that of {@code other}, for each round. */
     List<Double> ratios(Figure figure, String broker, String other) {
-        List<Double> dividends = rounds(figure, broker);
-        List<Double> divisors = rounds(figure, other);
-        return IntStream.range(0, dividends.size())
-                .mapToObj(round -> dividends.get(round) / divisors.get(round))
-                .toList();
-    }
-
-    private List<Double> rounds(Figure figure, String broker) {
-        return runs.get(figure.workload()).get(broker).stream()
-                .map(figure.value()::applyAsDouble)
-                .toList();
+        return runs.get(figure.workload()).ratios(broker, other, figure.value());
     }
 }

@@ -6,8 +6,6 @@ import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -34,12 +32,5 @@ record RunPlan(
 
     boolean hasQueues() {
         return workloads.stream().anyMatch(Workload::needsQueueClient);
-    }
-
-    /** Returns the brokers in the order of their turns. The order rotates, so that no broker always goes first. */
-    List<Peer> order(int round) {
-        List<Peer> order = new ArrayList<>(brokers);
-        Collections.rotate(order, 1 - round);
-        return order;
     }
 }

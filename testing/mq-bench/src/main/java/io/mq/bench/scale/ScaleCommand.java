@@ -1,9 +1,9 @@
 package io.mq.bench.scale;
 
 import io.mq.bench.compare.Comparison;
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Rate;
 import io.mq.bench.compare.Comparison.Side;
+import io.mq.bench.compare.Medians;
 import io.mq.bench.load.LoadShape;
 import io.mq.bench.load.LoadShape.Spread;
 import io.mq.bench.load.PublishRate;

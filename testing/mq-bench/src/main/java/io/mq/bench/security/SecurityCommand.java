@@ -1,9 +1,10 @@
 package io.mq.bench.security;
 
 import io.mq.bench.compare.Comparison;
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
-import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Medians;
+import io.mq.bench.compare.Rounds;
+import io.mq.bench.compare.Samples;
 import io.mq.bench.latency.Latencies;
 import io.mq.bench.latency.PacedTraffic;
 import io.mq.bench.load.LoadShape;
@@ -14,7 +15,6 @@ import io.mq.bench.option.WholeNumber;
 import io.mq.bench.server.ServerMixin.Target;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,17 +124,13 @@ public final class SecurityCommand implements Callable<Integer> {
     }
 
     /** Measures the p99 acknowledgement latency of both servers in each round, and returns the medians. */
-    private Medians acknowledgements(Target with, Target without) throws IOException {
-        List<Double> measured = new ArrayList<>();
-        List<Double> reference = new ArrayList<>();
+    private Medians acknowledgements(Target with, Target without) throws IOException, InterruptedException {
         try (PacedTraffic toSecured = new PacedTraffic(with.endpoint(), TOPIC, rate, bytes);
                 PacedTraffic toOther = new PacedTraffic(without.endpoint(), TOPIC, rate, bytes)) {
-            for (int round = 0; round < rounds; round++) {
-                reference.add(percentile(toOther));
-                measured.add(percentile(toSecured));
-            }
+            Samples<PacedTraffic, Double> p99 = new Samples<>();
+            Rounds.inOrder(rounds, List.of(toOther, toSecured)).run((round, side) -> p99.add(side, percentile(side)));
+            return p99.medians(toSecured, toOther, millis -> millis);
         }
-        return new Medians(Median.of(measured), Median.of(reference));
     }
 
     private double percentile(PacedTraffic traffic) throws IOException {

@@ -1,5 +1,6 @@
 package io.mq.bench.store;
 
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.ServerMemory;
 import io.mq.testkit.process.Login;
@@ -7,6 +8,7 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,15 +16,15 @@ import picocli.CommandLine.Option;
 /** Measures the start of a node that has no object store. */
 @Command(
         name = "start",
-        description = "Measure the startup time and memory of a node with default settings.",
+        description = {
+            "Measure the startup time and memory of a node with default settings.",
+            "With --jar, also measures that build as a baseline."
+        },
         sortOptions = false)
 public final class StartCommand extends SampledCommand {
 
-    @Option(
-            names = "--baseline-jar",
-            paramLabel = "JAR",
-            description = "The server jar of another version to compare with.")
-    private Path baselineJar;
+    @Mixin
+    private OtherBuildMixin otherBuild;
 
     @Option(
             names = "--payara-jar",
@@ -35,14 +37,15 @@ public final class StartCommand extends SampledCommand {
 
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
+        Optional<Path> baselineJar = otherBuild.jar();
         for (int round = 0; round < rounds.count(); round++) {
             if (payaraJar != null) {
                 startPayara(directory.resolve("payara-" + round), cleanup);
             }
-            if (baselineJar != null) {
+            if (baselineJar.isPresent()) {
                 start(
                         "baseline",
-                        ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar),
+                        ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar.get()),
                         cleanup);
             }
             start("current", ServerOptions.in(directory.resolve("current-" + round)), cleanup);

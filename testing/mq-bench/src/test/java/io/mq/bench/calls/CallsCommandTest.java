@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.bench.calls.CallLoad.Step;
+import io.mq.bench.compare.Samples;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,11 @@ class CallsCommandTest {
 
     @Test
     void eachNewServerIsComparedWithTheWarmStepOfItsRound() {
-        assertThat(CallsCommand.results(steps(10, List.of(40, 80, 600)), steps(5, List.of(80, 40, 600)), List.of()))
+        Samples<CallsCommand.Side, Step> samples = new Samples<>();
+        steps(10, List.of(40, 80, 600)).forEach(step -> samples.add(CallsCommand.Side.NEW_SERVER, step));
+        steps(5, List.of(80, 40, 600)).forEach(step -> samples.add(CallsCommand.Side.WARM_SERVER, step));
+
+        assertThat(CallsCommand.results(samples))
                 .containsEntry("first_10s_to_warm", Map.of("median", 0.5, "min", 0.25, "max", 1.0))
                 .doesNotContainKey("publish_to_ping");
     }

@@ -2,7 +2,6 @@ package io.mq.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.bench.compare.Comparison.Medians;
 import io.mq.bench.compare.Comparison.Side;
 import java.io.IOException;
 import java.util.ArrayList;

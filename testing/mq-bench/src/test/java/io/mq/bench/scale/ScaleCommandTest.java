@@ -2,7 +2,7 @@ package io.mq.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.bench.compare.Comparison.Medians;
+import io.mq.bench.compare.Medians;
 import io.mq.bench.server.ServerMemory.Footprint;
 import org.junit.jupiter.api.Test;
 

@@ -1,16 +1,15 @@
 package io.mq.system.chaos;
 
 import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.campaign.Report;
 import io.mq.system.chaos.disaster.DisasterOptions;
-import io.mq.system.chaos.disaster.DisasterReport;
 import io.mq.system.chaos.disaster.DisasterRun;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
-import io.mq.system.chaos.heavy.HeavyReport;
 import io.mq.system.chaos.heavy.HeavyRun;
-import io.mq.system.chaos.ledger.LedgerReport;
 import io.mq.system.chaos.ledger.LedgerRun;
 import io.mq.system.chaos.workload.Calls;
+import io.mq.testkit.cluster.IsolatedJvm;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
 import io.mq.testkit.cluster.Network;
@@ -57,11 +56,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 public final class ChaosCommand implements Callable<Integer> {
 
-    private static final int STUCK_STATUS = 3;
     private static final int HELP_WIDTH = 100;
 
     private static final String NEEDED =
-            "network faults need Linux, root and ip; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices";
+            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices";
 
     @Option(
             names = "--rounds",
@@ -190,7 +188,7 @@ public final class ChaosCommand implements Callable<Integer> {
                                 .map(kind -> "  %-17s %s".formatted(kind.text(), kind.description())),
                         Stream.of(
                                 "",
-                                "The last four need Linux, root and the ip command: each node then runs in its own network",
+                                "The last four need Linux, root, ip and util-linux: each node then runs in its own network",
                                 "namespace. full-disk needs root, mkfs.ext4 and loop devices: each node then stores its",
                                 "data on its own file system."))
                 .flatMap(Function.identity());
@@ -199,39 +197,38 @@ public final class ChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         requireOptionsThatGoTogether();
+        boolean hasNetworkFaults = nodes > 1 && heavy == null && disaster == null && !isLedger;
+        if (hasNetworkFaults && !IsolatedJvm.isCurrent() && NamespaceNetwork.isPossible()) {
+            return IsolatedJvm.run(
+                    ChaosCommand.class, spec.commandLine().getParseResult().originalArgs());
+        }
         long chosenSeed = seed == null ? new Random().nextLong(1_000_000_000) : seed;
         Path workingDirectory = directory == null ? Files.createTempDirectory("mq-chaos") : directory;
         PrintStream progress = isJsonWanted ? System.err : System.out;
-        int status;
-        if (disaster != null || store != null || isTiered) {
-            try (TestStore opened =
-                    TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
-                status = disaster == null
-                        ? runHeavy(workingDirectory, opened.settings(), chosenSeed, progress)
-                        : runDisaster(workingDirectory, opened.settings(), chosenSeed, progress);
-            }
-        } else if (isLedger) {
-            status = runLedger(workingDirectory, chosenSeed, progress);
-        } else if (heavy != null) {
-            status = runHeavy(workingDirectory, Map.of(), chosenSeed, progress);
-        } else if (nodes == 1) {
-            status = runServers(workingDirectory, chosenSeed, progress);
-        } else {
-            status = runCluster(workingDirectory, chosenSeed, progress);
+        Report report = runCampaign(workingDirectory, chosenSeed, progress);
+        System.out.println(isJsonWanted ? report.toJson() : report.toText());
+        if (report instanceof ClusterReport cluster && !cluster.stuck().isEmpty()) {
+            System.err.println("STUCK: " + cluster.stuck());
         }
+        int status = report.exitStatus();
         if (status == 0 && directory == null) {
             deleteTree(workingDirectory);
         }
         return status;
     }
 
-    private void requireOptionsThatGoTogether() {
-        List<String> campaigns = Stream.of(
+    /** Returns the given options that each select a campaign with its own clients and faults. */
+    private List<String> namedCampaigns() {
+        return Stream.of(
                         heavy == null ? "" : "--heavy",
                         disaster == null ? "" : "--disaster",
                         isLedger ? "--ledger" : "")
                 .filter(option -> !option.isEmpty())
                 .toList();
+    }
+
+    private void requireOptionsThatGoTogether() {
+        List<String> campaigns = namedCampaigns();
         if (campaigns.size() > 1) {
             throw bad(String.join(" and ", campaigns) + " are separate campaigns; use only one of them");
         }
@@ -313,50 +310,43 @@ public final class ChaosCommand implements Callable<Integer> {
                 : TopicConfig.getDefaultInstance();
     }
 
-    private int runDisaster(
-            Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
+    private Report runCampaign(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+        if (namedCampaigns().isEmpty()) {
+            return nodes == 1
+                    ? runServers(workingDirectory, chosenSeed, progress)
+                    : runCluster(workingDirectory, chosenSeed, progress);
+        }
+        if (disaster == null && store == null && !isTiered) {
+            return runNamed(workingDirectory, Map.of(), chosenSeed, progress);
+        }
+        try (TestStore opened =
+                TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
+            return runNamed(workingDirectory, opened.settings(), chosenSeed, progress);
+        }
+    }
+
+    private Report runNamed(Path root, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
             throws Exception {
         progress.printf(
-                "mq chaos --disaster: %d rounds on %d node(s), seed %d, in %s%n",
-                rounds, nodes, chosenSeed, workingDirectory);
-        DisasterReport report = new DisasterRun(disaster, nodes, shards, chosenSeed, progress)
-                .run(workingDirectory, allSettings(storeSettings), topicDefaults(), rounds);
-        System.out.println(isJsonWanted ? report.toJson() : report.toText());
-        return report.isGood() ? 0 : 1;
+                "mq chaos %s: %d rounds on %d node(s), seed %d, in %s%n",
+                namedCampaigns().get(0), rounds, nodes, chosenSeed, root);
+        Map<String, String> all = allSettings(storeSettings);
+        if (isLedger) {
+            return new LedgerRun(root, nodes, all, rounds, chosenSeed, progress).run();
+        }
+        if (heavy != null) {
+            return new HeavyRun(heavy, root, nodes, all, topicDefaults(), rounds, chosenSeed, progress).run();
+        }
+        return new DisasterRun(disaster, root, nodes, shards, all, topicDefaults(), rounds, chosenSeed, progress).run();
     }
 
-    private int runHeavy(
-            Path workingDirectory, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
-            throws Exception {
-        progress.printf(
-                "mq chaos --heavy: %d rounds on %d node(s), seed %d, in %s%n",
-                rounds, nodes, chosenSeed, workingDirectory);
-        HeavyReport report = new HeavyRun(
-                        heavy, workingDirectory, nodes, allSettings(storeSettings), topicDefaults(), progress)
-                .run(rounds, chosenSeed);
-        System.out.println(isJsonWanted ? report.toJson() : report.toText());
-        return report.isGood() ? 0 : 1;
-    }
-
-    private int runLedger(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
-        progress.printf(
-                "mq chaos --ledger: %d rounds on %d node(s), seed %d, in %s%n",
-                rounds, nodes, chosenSeed, workingDirectory);
-        LedgerReport report =
-                new LedgerRun(nodes, chosenSeed, progress).run(workingDirectory, allSettings(Map.of()), rounds);
-        System.out.println(isJsonWanted ? report.toJson() : report.toText());
-        return report.isGood() ? 0 : 1;
-    }
-
-    private int runServers(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+    private Report runServers(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
         progress.printf("mq chaos: %d rounds, seed %d, in %s%n", rounds, chosenSeed, workingDirectory);
-        ChaosReport report = ChaosReport.sum(run(workingDirectory, chosenSeed, progress), chosenSeed);
-        System.out.println(isJsonWanted ? report.toJson() : report.toTable());
-        return report.isGood() ? 0 : 1;
+        return ChaosReport.sum(run(workingDirectory, chosenSeed, progress), chosenSeed);
     }
 
-    private int runCluster(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
-        try (Network network = NamespaceNetwork.isPossible() ? NamespaceNetwork.open(nodes) : new LoopbackNetwork()) {
+    private Report runCluster(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+        try (Network network = IsolatedJvm.isCurrent() ? NamespaceNetwork.open(nodes) : new LoopbackNetwork()) {
             List<FaultKind> kinds = faultKinds(network, progress);
             progress.printf(
                     "mq chaos: %d rounds of %d nodes with %d shards, seed %d, in %s; faults: %s%n",
@@ -375,15 +365,7 @@ public final class ChaosCommand implements Callable<Integer> {
             if (groups > 0) {
                 run.withRebalancingGroups(groups);
             }
-            ClusterReport report = (released == null ? run : run.upgradingFrom(released)).run();
-            System.out.println(isJsonWanted ? report.toJson() : report.toTable());
-            if (!report.stuck().isEmpty()) {
-                System.err.println("STUCK: " + report.stuck());
-            }
-            if (!report.isGood()) {
-                return 1;
-            }
-            return report.stuck().isEmpty() ? 0 : STUCK_STATUS;
+            return (released == null ? run : run.upgradingFrom(released)).run();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.campaign.Report;
 import io.mq.system.chaos.workload.QueueReport;
 import java.util.List;
 
@@ -19,7 +20,8 @@ public record ChaosReport(
         long reordered,
         QueueReport queue,
         List<Long> recoveryMillis,
-        long seed) {
+        long seed)
+        implements Report {
 
     /** Combines the reports of parallel runs. */
     static ChaosReport sum(List<ChaosReport> runs, long seed) {
@@ -35,13 +37,13 @@ public record ChaosReport(
                 seed);
     }
 
-    /** Returns whether the checks found no violation. */
-    boolean isGood() {
+    @Override
+    public boolean isGood() {
         return lost == 0 && reordered == 0 && queue.isGood();
     }
 
-    /** Formats the report as one line of JSON. */
-    String toJson() {
+    @Override
+    public String toJson() {
         return ("{\"rounds\": %d, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, \"reordered\": %d, "
                         + "%s\"recovery_ms\": {\"p50\": %d, \"max\": %d}, \"seed\": %d}")
                 .formatted(
@@ -57,7 +59,8 @@ public record ChaosReport(
                         seed);
     }
 
-    String toTable() {
+    @Override
+    public String toText() {
         return """
                 rounds            %,15d
                 acknowledged      %,15d

@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.queue.QueueWorkload;
 import io.mq.system.chaos.transaction.TransactionWorkload;
@@ -27,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
  * A chaos run on a single node. Each round starts the server, checks that all data acknowledged earlier is still there,
  * applies load, and kills the server.
  */
-public final class ChaosRun {
+public final class ChaosRun extends Campaign<ChaosReport> {
 
     /** The longest time that a server runs under load before it is killed. */
     private static final int LOAD_MILLIS_MAX = 2000;
@@ -48,9 +49,6 @@ public final class ChaosRun {
 
     private ServerOptions options;
     private Login login = Login.NONE;
-    private final int rounds;
-    private final long seed;
-    private final PrintStream progress;
     private final Random random;
     private Workload workload;
     private final Findings findings;
@@ -58,6 +56,7 @@ public final class ChaosRun {
 
     /** Creates a run that prints a line to {@code progress} after each round. */
     public ChaosRun(Path directory, int rounds, long seed, PrintStream progress) throws IOException {
+        super(rounds, seed, progress);
         // Use small files and short intervals. The server is then sometimes killed during a checkpoint, a segment roll,
         // a journal roll or the deletion of segments.
         this.options = ServerOptions.in(directory)
@@ -69,9 +68,6 @@ public final class ChaosRun {
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
                 .withFixedGrpcPort();
-        this.rounds = rounds;
-        this.seed = seed;
-        this.progress = progress;
         this.random = new Random(seed);
         this.workload = LogWorkload.ofOneServer(seed);
         this.findings = new Findings(progress);
@@ -101,19 +97,25 @@ public final class ChaosRun {
         return this;
     }
 
-    /** Runs all rounds, checks all retained messages, and stops the server gracefully. */
-    public ChaosReport run() throws IOException, InterruptedException {
+    @Override
+    protected void start() throws IOException, InterruptedException {
+        closeAtEnd(workload::close);
         if (ClassArchive.isWorthIt(rounds)) {
             options = ClassArchive.record(options);
         }
-        for (int round = 1; round <= rounds; round++) {
-            if (random.nextInt(EARLY_KILL_ODDS) == 0) {
-                killWhileStarting(round);
-            } else {
-                runRound(round);
-            }
+    }
+
+    @Override
+    protected void runRound(int number) throws IOException, InterruptedException {
+        if (random.nextInt(EARLY_KILL_ODDS) == 0) {
+            killWhileStarting(number);
+        } else {
+            killUnderLoad(number);
         }
-        end();
+    }
+
+    @Override
+    protected ChaosReport report() {
         return new ChaosReport(
                 rounds,
                 workload.acknowledged(),
@@ -135,7 +137,7 @@ public final class ChaosRun {
     }
 
     @SuppressWarnings("try") // The connection is closed early, to end the client threads.
-    private void runRound(int round) throws IOException, InterruptedException {
+    private void killUnderLoad(int round) throws IOException, InterruptedException {
         long launched = System.nanoTime();
         try (ServerProcess server = ServerProcess.start(options);
                 Connection connection = new Connection(server.grpcAddress(), login)) {
@@ -187,7 +189,9 @@ public final class ChaosRun {
         return threads;
     }
 
-    private void end() throws IOException, InterruptedException {
+    /** Checks all retained messages, and stops the server gracefully. */
+    @Override
+    protected void finish() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(options);
                 Connection connection = new Connection(server.grpcAddress(), login)) {
             workload.end(connection, findings, progress);

@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.campaign.Report;
 import io.mq.system.chaos.workload.QueueReport;
 
 /**
@@ -23,14 +24,23 @@ public record ClusterReport(
         Gaps gaps,
         String stuck,
         long residentMegabytesMax,
-        long seed) {
+        long seed)
+        implements Report {
+
+    private static final int STUCK_STATUS = 3;
+
+    @Override
+    public int exitStatus() {
+        return isGood() && !stuck.isEmpty() ? STUCK_STATUS : Report.super.exitStatus();
+    }
 
     /** Returns whether the checks found no violation and no difference between replicas. */
+    @Override
     public boolean isGood() {
         return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood();
     }
 
-    /** Formats the report as one line of JSON. */
+    @Override
     public String toJson() {
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
                         + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
@@ -54,7 +64,8 @@ public record ClusterReport(
                         seed);
     }
 
-    String toTable() {
+    @Override
+    public String toText() {
         return """
                 rounds            %,15d
                 acknowledged      %,15d

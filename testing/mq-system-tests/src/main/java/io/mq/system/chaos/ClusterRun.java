@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultGenerator;
 import io.mq.system.chaos.fault.FaultKind;
@@ -44,7 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A chaos run on a cluster under load. Each round injects a fault, repairs it, and checks all acknowledged data. */
-public final class ClusterRun {
+public final class ClusterRun extends Campaign<ClusterReport> {
 
     /**
      * The number of producers that measure how long a fault interrupts publishing. They send one message at a time, and
@@ -96,13 +97,10 @@ public final class ClusterRun {
     private static final List<String> FORBIDDEN_LOG_TEXTS = List.of("Stored messages are damaged", "OutOfMemoryError");
 
     private final Path directory;
-    private final int rounds;
-    private final long seed;
     private final List<FaultKind> kinds;
     private final Network network;
     private final int nodes;
     private final int shards;
-    private final PrintStream progress;
     private final Random random;
     private Workload workload;
     private final Findings findings;
@@ -115,7 +113,9 @@ public final class ClusterRun {
     private int rebalancingGroups;
     private Map<String, String> settings = Map.of();
 
-    private int done;
+    private Cluster cluster;
+    private FaultGenerator faults;
+    private String stuck = "";
     private long residentMegabytesMax;
 
     /**
@@ -134,14 +134,12 @@ public final class ClusterRun {
             List<FaultKind> kinds,
             long seed,
             PrintStream progress) {
+        super(rounds, seed, progress);
         this.directory = directory;
         this.nodes = nodes;
         this.shards = shards;
         this.network = network;
-        this.rounds = rounds;
         this.kinds = kinds;
-        this.seed = seed;
-        this.progress = progress;
         this.random = new Random(seed);
         this.workload = LogWorkload.ofACluster(seed);
         this.findings = new Findings(progress);
@@ -195,16 +193,42 @@ public final class ClusterRun {
         return this;
     }
 
-    /** Runs all rounds, stops the nodes gracefully, and compares their files. */
-    public ClusterReport run() throws IOException, InterruptedException {
-        String stuck = "";
-        try (Cluster cluster = launch()) {
-            run(cluster);
-        } catch (StuckException e) {
-            stuck = e.getMessage();
+    @Override
+    protected void start() throws IOException, InterruptedException, StuckException {
+        cluster = launch();
+        closeAtEnd(cluster);
+        closeAtEnd(workload::close);
+        cluster.awaitReady(Fault.READY_LIMIT);
+        try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
+            workload.create(connection);
         }
+        faults = new FaultGenerator(cluster, kinds, random);
+    }
+
+    @Override
+    protected void runRound(int number) throws IOException, InterruptedException, StuckException {
+        if (number == 1 && released.isPresent()) {
+            injectAndCheck(
+                    number, new Upgrade(cluster, released.get(), options().jar()).asFault());
+            checkFailedCalls();
+        } else {
+            injectAndCheck(number, faults.next());
+        }
+    }
+
+    @Override
+    protected boolean tryRecord(Exception failure) {
+        if (failure instanceof StuckException) {
+            stuck = failure.getMessage();
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    protected ClusterReport report() {
         return new ClusterReport(
-                done,
+                roundsCompleted(),
                 workload.acknowledged(),
                 findings.lost(),
                 findings.uncheckedCount(),
@@ -250,34 +274,12 @@ public final class ClusterRun {
                 .with(settings);
     }
 
-    private void run(Cluster cluster) throws IOException, InterruptedException, StuckException {
-        cluster.awaitReady(Fault.READY_LIMIT);
-        try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
-            workload.create(connection);
-        }
-        FaultGenerator faults = new FaultGenerator(cluster, kinds, random);
-        for (int round = 1; round <= rounds; round++) {
-            if (round == 1 && released.isPresent()) {
-                runRound(
-                        cluster,
-                        round,
-                        new Upgrade(cluster, released.get(), options().jar()).asFault());
-                checkFailedCalls();
-            } else {
-                runRound(cluster, round, faults.next());
-            }
-            done = round;
-        }
-        end(cluster);
-    }
-
-    private void runRound(Cluster cluster, int round, Fault fault)
-            throws IOException, InterruptedException, StuckException {
+    private void injectAndCheck(int round, Fault fault) throws IOException, InterruptedException, StuckException {
         Instant injectedAt;
         Gaps.Gap gap;
         try (FailoverClients clients = new FailoverClients(cluster.login())) {
-            startClients(cluster, fault, clients);
-            awaitAcknowledged(cluster, MESSAGES_BEFORE_FAULT, "before the fault");
+            startClients(fault, clients);
+            awaitAcknowledged(MESSAGES_BEFORE_FAULT, "before the fault");
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -285,11 +287,11 @@ public final class ClusterRun {
             TimeUnit.MILLISECONDS.sleep(fault.duration().toMillis());
             fault.repair().run();
             cluster.awaitReady(Fault.READY_LIMIT);
-            gap = awaitEndOfGap(cluster, fault);
-            awaitDelivered(cluster);
+            gap = awaitEndOfGap(fault);
+            awaitDelivered();
         }
         gaps.add(fault, gap);
-        check(cluster, any(cluster), round % FULL_CHECK_ROUNDS == 0);
+        check(anyNode(), round % FULL_CHECK_ROUNDS == 0);
         residentMegabytesMax = Math.max(residentMegabytesMax, cluster.residentMegabytesMax());
         progress.printf(
                 "round %d: %s, %s: gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered%s, %d MiB%n",
@@ -306,7 +308,7 @@ public final class ClusterRun {
                 cluster.residentMegabytesMax());
     }
 
-    private void startClients(Cluster cluster, Fault fault, FailoverClients clients) {
+    private void startClients(Fault fault, FailoverClients clients) {
         List<String> all = addresses(cluster.nodes());
         List<Node> healthyNodes = new ArrayList<>(cluster.nodes());
         healthyNodes.removeAll(fault.victims());
@@ -341,7 +343,7 @@ public final class ClusterRun {
         return nodes.stream().map(Node::grpcAddress).toList();
     }
 
-    private Node any(Cluster cluster) {
+    private Node anyNode() {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
@@ -349,13 +351,12 @@ public final class ClusterRun {
      * Waits until the clients that measure interruptions make progress again. Returns the longest interruption since
      * the fault, for the producers and for the consumer.
      */
-    private Gaps.Gap awaitEndOfGap(Cluster cluster, Fault fault) throws InterruptedException, StuckException {
+    private Gaps.Gap awaitEndOfGap(Fault fault) throws InterruptedException, StuckException {
         List<GapClock> clocks = clocks();
         // An interruption is recorded only when it ends, so wait until each client gets its next acknowledgement or
         // message.
         List<Long> before = clocks.stream().map(GapClock::progressCount).toList();
         await(
-                cluster,
                 () -> IntStream.range(0, clocks.size())
                         .allMatch(i -> clocks.get(i).progressCount() > before.get(i)),
                 () -> "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
@@ -371,11 +372,10 @@ public final class ClusterRun {
      * Waits until the consumer groups have received all messages acknowledged so far. Groups that the workload allows
      * to fall behind are ignored.
      */
-    private void awaitDelivered(Cluster cluster) throws InterruptedException, StuckException {
+    private void awaitDelivered() throws InterruptedException, StuckException {
         List<Long> ends = workload.acknowledgedEnds();
         for (GroupLedger group : workload.groups()) {
             await(
-                    cluster,
                     () -> group.isSentUpTo(ends),
                     () -> "%s has not received all messages up to %s".formatted(group, ends));
         }
@@ -389,17 +389,15 @@ public final class ClusterRun {
                 .ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
     }
 
-    private void awaitAcknowledged(Cluster cluster, int messages, String when)
-            throws InterruptedException, StuckException {
+    private void awaitAcknowledged(int messages, String when) throws InterruptedException, StuckException {
         clocks().forEach(GapClock::begin);
         await(
-                cluster,
                 () -> clocks().stream().allMatch(clock -> clock.progressCount() >= messages),
                 () -> "all nodes are ready %s, but a producer or consumer has made too little progress"
                         .formatted(when));
     }
 
-    private static void await(Cluster cluster, BooleanSupplier condition, Supplier<String> otherwise)
+    private void await(BooleanSupplier condition, Supplier<String> otherwise)
             throws InterruptedException, StuckException {
         long end = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
@@ -411,8 +409,7 @@ public final class ClusterRun {
     }
 
     /** Checks the acknowledged data through one node's API, and in the files of all nodes. */
-    private void check(Cluster cluster, Node node, boolean isFull)
-            throws IOException, InterruptedException, StuckException {
+    private void check(Node node, boolean isFull) throws IOException, InterruptedException, StuckException {
         try (Connection connection = new Connection(node.grpcAddress(), cluster.login())) {
             if (isFull) {
                 workload.checkAll(connection, findings);
@@ -420,15 +417,15 @@ public final class ClusterRun {
                 workload.check(connection, findings);
             }
         }
-        awaitReplicas(cluster);
-        checkLogs(cluster);
+        awaitReplicas();
+        checkLogs();
     }
 
     /**
      * Waits until each node has all messages in its files. Without this check, a ready node that does not replicate
      * would go unnoticed until other nodes fail.
      */
-    private void awaitReplicas(Cluster cluster) throws IOException, InterruptedException, StuckException {
+    private void awaitReplicas() throws IOException, InterruptedException, StuckException {
         List<Long> acknowledged = workload.acknowledgedEnds();
         long end = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
         for (Node node : cluster.nodes()) {
@@ -448,7 +445,7 @@ public final class ClusterRun {
         }
     }
 
-    private void checkLogs(Cluster cluster) {
+    private void checkLogs() {
         for (Node node : cluster.nodes()) {
             String log = node.log();
             List<String> found =
@@ -459,13 +456,15 @@ public final class ClusterRun {
         }
     }
 
-    private void end(Cluster cluster) throws IOException, InterruptedException, StuckException {
-        try (Connection connection = new Connection(any(cluster).grpcAddress(), cluster.login())) {
+    /** Checks all retained messages, stops the nodes gracefully, and compares their files. */
+    @Override
+    protected void finish() throws IOException, InterruptedException, StuckException {
+        try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
             workload.end(connection, findings, progress);
         }
         workload.groups().forEach(group -> group.findSkipped(findings));
         for (Node node : cluster.nodes()) {
-            check(cluster, node, true);
+            check(node, true);
         }
         for (Node node : cluster.nodes()) {
             int status = node.stop(STOP_TIMEOUT);

@@ -5,6 +5,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +25,10 @@ final class CommandPromises {
     private static final Pattern NAMED = Pattern.compile("^ {2,8}(--[a-z-]+=?|[a-z-]+(?=  +[A-Z]))", Pattern.MULTILINE);
 
     private static final String CLI = "mq ";
-    private static final String CLI_JAR = "../../mq-cli/target/mq-cli.jar";
+    private static final String CLI_JAR = "../../clients/mq-cli/target/mq-cli.jar";
+
+    /** Help does not depend on the data, so the checks of all releases share one run of each help command. */
+    private static final Map<String, List<String>> HELP = new ConcurrentHashMap<>();
 
     private CommandPromises() {}
 
@@ -32,16 +39,27 @@ final class CommandPromises {
      * @param jar the options that name the server jar
      * @param commands the arguments of each command, separated by spaces
      * @param url a running server's URL, which replaces {@code URL} in the arguments
+     * @param cliHelp replaces the CLI jar for help commands; see {@link ReleaseInspector#withCliHelp}
      */
-    static Promises of(ServerOptions jar, Iterable<String> commands, String url) throws IOException {
+    static Promises of(
+            ServerOptions jar, Iterable<String> commands, String url, Optional<UnaryOperator<String>> cliHelp)
+            throws IOException {
         Promises promises = new Promises();
         for (String command : commands) {
             ServerOptions program =
                     command.startsWith(CLI) ? jar.withJar(jar.jar().resolveSibling(CLI_JAR)) : jar;
             String arguments = command.startsWith(CLI) ? command.substring(CLI.length()) : command;
-            promises.add(
-                    command,
-                    run(program.withArguments(arguments.replace("URL", url).split(" "))));
+            if (cliHelp.isPresent() && command.startsWith(CLI) && command.endsWith("--help")) {
+                promises.add(command, lines(0, cliHelp.get().apply(arguments)));
+                continue;
+            }
+            List<String> lines = HELP.containsKey(command)
+                    ? HELP.get(command)
+                    : run(program.withArguments(arguments.replace("URL", url).split(" ")));
+            if (command.endsWith("--help")) {
+                HELP.put(command, lines);
+            }
+            promises.add(command, lines);
         }
         return promises;
     }
@@ -52,8 +70,12 @@ final class CommandPromises {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return lines(process.onExit().join().exitValue(), printed);
+    }
+
+    private static List<String> lines(int status, String printed) {
         List<String> lines = new ArrayList<>();
-        lines.add("status " + process.onExit().join().exitValue());
+        lines.add("status " + status);
         NAMED.matcher(printed).results().map(named -> named.group(1)).forEach(lines::add);
         return lines;
     }

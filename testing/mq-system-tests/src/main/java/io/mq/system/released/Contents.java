@@ -56,6 +56,7 @@ final class Contents {
             contents.addGroups();
             contents.addProducers(channel);
             QueuesAndUsers.read(server.httpUrl(), contents.found);
+            RestValues.add(server.httpUrl(), "GET /api/v1/transactions", "", contents.found);
             return contents.found;
         } finally {
             channel.shutdownNow();

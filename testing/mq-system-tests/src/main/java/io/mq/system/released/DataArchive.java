@@ -15,8 +15,8 @@ import java.util.zip.ZipOutputStream;
 /** Packs and unpacks a data directory as a zip file. */
 public final class DataArchive {
 
-    /** This directory is not archived, because each server version unpacks its own runtime there. */
-    private static final String UNPACKED_SERVER = "runtime";
+    /** These are large and hold no data. A server creates them when it starts. */
+    private static final List<String> OMITTED = List.of("runtime", "reserve");
 
     private DataArchive() {}
 
@@ -24,8 +24,8 @@ public final class DataArchive {
     static void pack(Path directory, Path archive) throws IOException {
         List<Path> files;
         try (Stream<Path> paths = Files.walk(directory)) {
-            files = paths.filter(
-                            path -> !path.equals(directory) && !path.startsWith(directory.resolve(UNPACKED_SERVER)))
+            files = paths.filter(path -> !path.equals(directory))
+                    .filter(path -> OMITTED.stream().map(directory::resolve).noneMatch(path::startsWith))
                     .sorted()
                     .toList();
         }

@@ -39,7 +39,7 @@ final class QueuesAndUsers {
     static void write(String grpcAddress, String url, int runNumber) throws IOException, InterruptedException {
         String topic = "jobs-" + runNumber;
         String group = "workers-" + runNumber;
-        send(
+        RestPromises.send(
                 url,
                 "POST /api/v1/topics application/json {\"name\": \"%s\", \"config\": {\"keepUnsettled\": true}}"
                         .formatted(topic),
@@ -49,7 +49,7 @@ final class QueuesAndUsers {
                 "POST /api/v1/topics/later-%d/messages?delay=%s&key=k text/plain in a year"
                         .formatted(runNumber, DELAY));
         work(grpcAddress, topic, group);
-        send(
+        RestPromises.send(
                 url,
                 "PATCH /api/v1/topics/%s/groups/%s/messages/0/1 application/json {\"payload\": \"edited\", \"encoding\": \"utf8\"}"
                         .formatted(topic, group),
@@ -61,15 +61,6 @@ final class QueuesAndUsers {
                         .formatted(USER + runNumber),
                 "POST /api/v1/access/tokens application/json {\"label\": \"nightly\", \"owner\": \"%s\"}"
                         .formatted(USER + runNumber));
-    }
-
-    private static void send(String url, String... requests) throws IOException, InterruptedException {
-        Promises answers = RestPromises.of(url, List.of(requests));
-        for (String request : requests) {
-            if (answers.lines(request).stream().noneMatch(line -> line.startsWith("status 2"))) {
-                throw new IOException("%s failed: %s".formatted(request, answers.lines(request)));
-            }
-        }
     }
 
     private static void work(String grpcAddress, String topic, String group) {

@@ -49,24 +49,22 @@ public final class RecordCommand {
     }
 
     /**
-     * Returns server options with small files and frequent retention. The checkpoint interval is so long that only a
-     * graceful stop writes a checkpoint.
+     * Returns server options with a store, small files and frequent retention. The checkpoint interval is so long that
+     * only a graceful stop or a snapshot writes a checkpoint.
      */
-    private static ServerOptions small(ServerOptions options) {
-        return options.with("mq.journal.file-bytes", "3MiB")
+    private static ServerOptions small(ServerOptions options) throws IOException {
+        return ReleaseInspector.withStore(options)
+                .with("mq.journal.file-bytes", "3MiB")
                 .with("mq.storage.segment-bytes", "64KiB")
                 .with("mq.checkpoint.interval", "1h")
                 .with("mq.retention.interval", "100ms")
                 .with("mq.limits.message-bytes-max", "1MiB");
     }
 
-    private static void storeOnSingleNode(ServerOptions options, Path recorded)
-            throws IOException, InterruptedException {
+    private static void storeOnSingleNode(ServerOptions options, Path recorded) throws Exception {
         for (int runNumber = 0; runNumber < 2; runNumber++) {
-            try (ServerProcess server = ServerProcess.start(small(options));
-                    StoredData data = new StoredData(server.grpcAddress())) {
-                data.write(runNumber);
-                QueuesAndUsers.write(server.grpcAddress(), server.httpUrl(), runNumber);
+            try (ServerProcess server = ServerProcess.start(small(options))) {
+                store(server.grpcAddress(), server.httpUrl(), runNumber);
                 if (runNumber == 0) {
                     server.terminate();
                     server.awaitExit(LIMIT);
@@ -74,6 +72,7 @@ public final class RecordCommand {
             }
         }
         DataArchive.pack(options.dataDirectory(), recorded.resolve(ReleaseInspector.SINGLE_NODE + ".zip"));
+        packStore(options, recorded, ReleaseInspector.SINGLE_NODE);
     }
 
     /**
@@ -84,17 +83,22 @@ public final class RecordCommand {
         try (Cluster cluster = Cluster.launch(small(options), new LoopbackNetwork(), 3, Set.of())) {
             cluster.awaitReady(LIMIT);
             Node kept = cluster.nodes().get(0);
-            store(kept, 0);
+            store(kept.grpcAddress(), kept.httpUrl(), 0);
             kept.stop(LIMIT);
             cluster.start(kept);
             cluster.awaitReady(LIMIT);
-            store(kept, 1);
+            store(kept.grpcAddress(), kept.httpUrl(), 1);
             for (Node other : cluster.nodes().subList(1, 3)) {
                 remove(other, kept);
             }
             kept.kill();
             DataArchive.pack(kept.dataDirectory(), recorded.resolve(ReleaseInspector.CLUSTER_NODE + ".zip"));
         }
+        packStore(options, recorded, ReleaseInspector.CLUSTER_NODE);
+    }
+
+    private static void packStore(ServerOptions options, Path recorded, String archive) throws IOException {
+        DataArchive.pack(ReleaseInspector.storeOf(options), recorded.resolve(archive + ReleaseInspector.STORE_SUFFIX));
     }
 
     private static void remove(Node other, Node kept) throws IOException, InterruptedException {
@@ -103,10 +107,14 @@ public final class RecordCommand {
         System.out.println(response.lines(request));
     }
 
-    private static void store(Node node, int runNumber) throws IOException, InterruptedException {
-        try (StoredData data = new StoredData(node.grpcAddress())) {
+    private static void store(String grpcAddress, String url, int runNumber) throws Exception {
+        if (runNumber == 1) {
+            StoreAndMessaging.evictAndSnapshot(url);
+        }
+        try (StoredData data = new StoredData(grpcAddress)) {
             data.write(runNumber);
         }
-        QueuesAndUsers.write(node.grpcAddress(), node.httpUrl(), runNumber);
+        QueuesAndUsers.write(grpcAddress, url, runNumber);
+        StoreAndMessaging.write(grpcAddress, url, runNumber);
     }
 }

@@ -1,6 +1,5 @@
 package io.mq.system.released;
 
-import io.grpc.StatusException;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -14,10 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Starts a server on the data of a released version, and records how its APIs and commands respond. Results are
@@ -27,6 +26,7 @@ public final class ReleaseInspector {
 
     static final String SINGLE_NODE = "single-node";
     static final String CLUSTER_NODE = "cluster-node";
+    static final String STORE_SUFFIX = "-store.zip";
 
     private static final String NODE_ID = "n1";
 
@@ -35,7 +35,13 @@ public final class ReleaseInspector {
 
     private final Path recorded;
     private final Path work;
-    private Consumer<ServerProcess> afterwards = server -> {};
+    private ServerCheck afterwards = server -> {};
+    private Optional<UnaryOperator<String>> cliHelp = Optional.empty();
+
+    /** A further check of a running server. */
+    public interface ServerCheck {
+        void run(ServerProcess server) throws Exception;
+    }
 
     /**
      * Creates an inspector for one release.
@@ -49,19 +55,28 @@ public final class ReleaseInspector {
     }
 
     /** Sets an action to run on each server after its responses have been recorded. */
-    public ReleaseInspector then(Consumer<ServerProcess> more) {
+    public ReleaseInspector then(ServerCheck more) {
         afterwards = more;
         return this;
     }
 
-    private Map<String, Promises> finish(ServerProcess server, Map<String, Promises> found) {
-        afterwards.accept(server);
+    /**
+     * Avoids starting a JVM for each help command of the CLI.
+     *
+     * @param help returns the output for the given arguments, and throws unless the exit status is 0
+     */
+    public ReleaseInspector withCliHelp(UnaryOperator<String> help) {
+        cliHelp = Optional.of(help);
+        return this;
+    }
+
+    private Map<String, Promises> finish(ServerProcess server, Map<String, Promises> found) throws Exception {
+        afterwards.run(server);
         return found;
     }
 
     /** Starts a single node on the release's data, and records its responses. */
-    public Map<String, Promises> singleNode()
-            throws IOException, InterruptedException, StatusException, TimeoutException {
+    public Map<String, Promises> singleNode() throws Exception {
         ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
         try (ServerProcess server = ServerProcess.start(options)) {
             return finish(
@@ -73,13 +88,15 @@ public final class ReleaseInspector {
                             RestPromises.of(server.httpUrl(), headings("rest.txt")),
                             "commands.txt",
                             CommandPromises.of(
-                                    options(SINGLE_NODE, "commands"), headings("commands.txt"), server.httpUrl())));
+                                    options(SINGLE_NODE, "commands"),
+                                    headings("commands.txt"),
+                                    server.httpUrl(),
+                                    cliHelp)));
         }
     }
 
     /** Starts the first node of a new cluster on data that a single node wrote, and records the data that it serves. */
-    public Map<String, Promises> grownNode()
-            throws IOException, InterruptedException, StatusException, TimeoutException {
+    public Map<String, Promises> grownNode() throws Exception {
         try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
             awaitMember(server);
             return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server)));
@@ -87,8 +104,7 @@ public final class ReleaseInspector {
     }
 
     /** Starts a node on the data that the release wrote in a cluster, and records its responses. */
-    public Map<String, Promises> clusterNode()
-            throws IOException, InterruptedException, StatusException, TimeoutException {
+    public Map<String, Promises> clusterNode() throws Exception {
         try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
             awaitMember(server);
             return finish(
@@ -119,9 +135,24 @@ public final class ReleaseInspector {
         return Files.exists(settings) ? options.with("mq.config", settings.toString()) : options;
     }
 
-    private ServerOptions options(String archive, String directory) throws IOException {
+    static Path storeOf(ServerOptions options) {
+        return options.directory().resolve("store");
+    }
+
+    static ServerOptions withStore(ServerOptions options) throws IOException {
+        return options.with(
+                "mq.store.url", Files.createDirectories(storeOf(options)).toString());
+    }
+
+    /** Unpacks a node's data, and its object store if the release has one. */
+    ServerOptions options(String archive, String directory) throws IOException {
         ServerOptions options = serverIn(directory);
         DataArchive.unpack(recorded.resolve(archive + ".zip"), options.dataDirectory());
+        Path store = recorded.resolve(archive + STORE_SUFFIX);
+        if (Files.exists(store)) {
+            DataArchive.unpack(store, storeOf(options));
+            options = withStore(options);
+        }
         // Keep idempotent producers for ten years, so that those in an old recording have not expired.
         return options.with("mq.producers.expiration", "3650d");
     }

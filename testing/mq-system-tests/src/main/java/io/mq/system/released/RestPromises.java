@@ -55,6 +55,16 @@ final class RestPromises {
         return promises;
     }
 
+    /** Sends the requests, and fails unless all of them succeed. */
+    static void send(String url, String... requests) throws IOException, InterruptedException {
+        Promises answers = of(url, List.of(requests));
+        for (String request : requests) {
+            if (answers.lines(request).stream().noneMatch(line -> line.startsWith("status 2"))) {
+                throw new IOException("%s failed: %s".formatted(request, answers.lines(request)));
+            }
+        }
+    }
+
     private static List<String> answer(HttpResponse<String> response) {
         TreeSet<String> lines = new TreeSet<>();
         lines.add("status " + response.statusCode());

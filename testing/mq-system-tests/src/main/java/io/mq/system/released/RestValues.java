@@ -53,7 +53,7 @@ final class RestValues {
                 .sum();
     }
 
-    private static JsonElement get(String url, String credentials) throws IOException, InterruptedException {
+    static JsonElement get(String url, String credentials) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
         if (!credentials.isEmpty()) {
             request.header(

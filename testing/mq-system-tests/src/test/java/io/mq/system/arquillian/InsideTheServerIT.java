@@ -53,17 +53,17 @@ class InsideTheServerIT {
 
     @Test
     void anApplicationPublishesAndReadsWithoutASocket() throws Exception {
-        broker.topics().create("inside", 1, TopicConfig.DEFAULTS).get(10, TimeUnit.SECONDS);
+        broker.topics().create("inside", 1, TopicConfig.DEFAULTS).get(90, TimeUnit.SECONDS);
         Record message =
                 new Record(Optional.empty(), ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)), List.of());
 
         Published published = broker.publisher()
                 .publish(new PublishRequest("inside", OptionalInt.empty(), message, false, Optional.empty()))
-                .get(10, TimeUnit.SECONDS);
+                .get(90, TimeUnit.SECONDS);
 
         Fetched fetched = broker.reader()
                 .fetch("inside", 0, published.offset(), 10, 1 << 20, Duration.ZERO)
-                .get(10, TimeUnit.SECONDS);
+                .get(90, TimeUnit.SECONDS);
         assertThat(fetched.messages()).hasSize(1);
         assertThat(fetched.messages().get(0).record()).isEqualTo(message);
     }

@@ -59,8 +59,8 @@ class CommandLineIT {
     void cliExamplesBehaveAsDocumented(@TempDir Path home) throws Exception {
         Examples examples = new Examples(TestShell.in(home, plainUrl), plainUrl);
 
-        assertThat(examples.run(Path.of("../docs/reference/cli.md"))).isGreaterThan(70);
-        assertThat(examples.run(Path.of("../docs/how-to/use-the-command-line.md")))
+        assertThat(examples.run(Path.of("../../docs/reference/cli.md"))).isGreaterThan(70);
+        assertThat(examples.run(Path.of("../../docs/how-to/use-the-command-line.md")))
                 .isGreaterThan(20);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 abstract class ProcessTests extends WithNode {
 
     private static final Path JAR =
-            Path.of("../mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
+            Path.of("../../clients/mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     private final List<ProcessHandle> started = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.mq.system.console;
 
+import io.mq.testkit.process.Ports;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,8 @@ final class Chromium {
         options.setAcceptInsecureCerts(true);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(onPath("chromedriver"))
+                // Selenium's own choice could be the port of a server that is restarting.
+                .usingPort(Ports.free())
                 .build();
         return new ChromeDriver(service, options);
     }

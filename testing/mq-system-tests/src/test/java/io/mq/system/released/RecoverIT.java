@@ -9,10 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Recovers a cluster node of a released version with the server jar, and starts a real node on the result. */
+/** Recovers or restores a released version's cluster with the server jar, and starts a real node on the result. */
 class RecoverIT {
 
     @TempDir
@@ -28,6 +31,10 @@ class RecoverIT {
                 "--data-dir",
                 options.dataDirectory().toString()));
         words.addAll(List.of(more));
+        return run(words, status);
+    }
+
+    private static String run(List<String> words, int status) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -49,6 +56,22 @@ class RecoverIT {
             assertThat(Promises.read(recorded.resolve("cluster-node.txt")).brokenBy(Contents.read(server)))
                     .allMatch(difference -> difference.contains("epoch"));
             assertThat(recover(options, 3, "--dry-run")).contains("in use");
+        }
+    }
+
+    @Tag("campaign")
+    @ParameterizedTest
+    @CsvSource({"recover --yes, old", "snapshot restore, new"})
+    void tiersTransactionsAndSubscriptionsOfVersion040Survive(String command, String directory) throws Exception {
+        ServerOptions old =
+                new ReleaseInspector(Path.of("released", "0.4.0"), work).options(ReleaseInspector.CLUSTER_NODE, "old");
+        ServerOptions options = ReleaseInspector.withoutSignIn(old).inDirectory(work.resolve(directory));
+        List<String> words = new ArrayList<>(List.of(command.split(" ")));
+        words.addAll(List.of("--data-dir", options.dataDirectory().toString()));
+        run(options.offline(words).command(), 0);
+
+        try (ServerProcess server = ServerProcess.start(options)) {
+            StoreAndMessagingChecks.assertUsable(server, 0);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.mq.core.objectstore.ObjectStoreContract;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.tls.TestAuthority;
 import io.mq.testkit.process.SeaweedFs;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -116,6 +118,7 @@ class S3ObjectStoreIT extends ObjectStoreContract {
         }
 
         assertThat(list("a/")).hasSize(1_005).doesNotHaveDuplicates();
+        set("timeout", "2s");
         assertFails(() -> store.list("a/", (key, bytes) -> proxy.close()), "cannot list");
     }
 
@@ -125,7 +128,8 @@ class S3ObjectStoreIT extends ObjectStoreContract {
         put("a", 100);
         assertThat(get("a")).isEqualTo(content(100));
 
-        proxy.respond(3, 503, "<Error><Code>Busy</Code><Message>%s</Message></Error>".formatted(SeaweedFs.ACCESS_KEY));
+        set("timeout", "1s");
+        proxy.respond(99, 503, "<Error><Code>Busy</Code><Message>%s</Message></Error>".formatted(SeaweedFs.ACCESS_KEY));
         assertFails(() -> get("a"), "HTTP 503 Busy (hidden)");
     }
 
@@ -162,18 +166,17 @@ class S3ObjectStoreIT extends ObjectStoreContract {
     }
 
     @Test
-    void digestIsSentOnceTheServerDemandsIt() throws IOException {
-        String refusal =
-                "<Error><Code>InvalidRequest</Code><Message>Content-MD5 is required with Object Lock</Message></Error>";
-        proxy.respond(1, 400, refusal);
+    void serverRefusesContentThatDiffersFromItsDigest() throws IOException {
         put("a", 100);
-        assertThat(get("a")).isEqualTo(content(100));
+        set("timeout", "1s");
+        AtomicInteger passes = new AtomicInteger();
 
-        proxy.respond(1, 400, refusal);
-        assertFails(() -> put("b", 100), "Object Lock");
-        assertThat(proxy.answeredHeaders())
-                .filteredOn(header -> header.startsWith("Content-MD5"))
-                .hasSize(1);
+        assertFails(
+                () -> store.put("a", 1, () -> new ByteArrayInputStream(new byte[] {(byte) passes.incrementAndGet()})),
+                "cannot write");
+
+        set("timeout", "30s");
+        assertThat(get("a")).isEqualTo(content(100));
     }
 
     @Test

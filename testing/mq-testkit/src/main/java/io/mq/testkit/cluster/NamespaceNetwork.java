@@ -2,13 +2,15 @@ package io.mq.testkit.cluster;
 
 import io.mq.testkit.process.AtExit;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs each node in its own network namespace. A bridge connects the nodes and the clients. Requires Linux, root and
- * {@code ip}. All namespace and bridge names include this process's id.
+ * Runs each node in its own network namespace. A bridge connects the nodes and the clients. Requires Linux, root,
+ * {@code ip} and util-linux.
+ *
+ * <p>The bridge and the clients must be in an {@link IsolatedJvm}. In the machine's namespace, the subnet could shadow
+ * a real one, and clients that reconnect after the bridge is deleted would follow the default route.
  *
  * <p>To drop packets, this class sends them to an unused MAC address. They are then lost silently, as with a cut cable.
  * Rejecting them with a route would be less realistic, because the sender would get an error at once.
@@ -17,12 +19,8 @@ public final class NamespaceNetwork implements Network {
 
     private static final String UNUSED_MAC = "02:00:00:00:00:01";
     private static final int BRIDGE_HOST = 254;
-
-    /**
-     * The lowest value of x in the subnet 10.x.y.0/24. Both x and y are derived from the process id, so that parallel
-     * runs do not collide.
-     */
-    private static final int SECOND_OCTET_MIN = 64;
+    private static final String BRIDGE = "mq-bridge";
+    private static final String SUBNET = "10.64.0";
 
     /**
      * The traffic control (tc) settings of a slow link. A leader under load sends more than this rate, so the packet
@@ -30,11 +28,8 @@ public final class NamespaceNetwork implements Network {
      */
     private static final String SLOW = "tbf rate 4mbit burst 32kb latency 400ms";
 
-    private final long pid = ProcessHandle.current().pid();
-    private final String subnet = "10.%d.%d".formatted(SECOND_OCTET_MIN + pid / 256 % 64, pid % 256);
-    private final String bridge = "mqb" + pid;
     private final int nodes;
-    private final AtExit cleanup = AtExit.run("network-cleanup", this::removeAtExit);
+    private final AtExit cleanup = AtExit.run("network-cleanup", this::close);
 
     /** The commands that undo the injected faults, oldest first. */
     private final List<String> undo = new ArrayList<>();
@@ -48,15 +43,21 @@ public final class NamespaceNetwork implements Network {
     /** Returns whether this process may create network namespaces. */
     public static boolean isPossible() {
         String trial = "mq-trial-" + ProcessHandle.current().pid();
-        return Programs.tryRun("ip netns add " + trial) && Programs.tryRun("ip netns del " + trial);
+        return IsolatedJvm.isPossible()
+                && Programs.tryRun("ip netns add " + trial)
+                && Programs.tryRun("ip netns del " + trial);
     }
 
     /**
      * Creates the bridge and the namespaces.
      *
      * @throws IOException if a step fails; the earlier steps are then undone
+     * @throws IllegalStateException if this is not an {@link IsolatedJvm}
      */
     public static NamespaceNetwork open(int nodes) throws IOException {
+        if (!IsolatedJvm.isCurrent()) {
+            throw new IllegalStateException("test traffic could leave the machine; run the clients in an IsolatedJvm");
+        }
         NamespaceNetwork network = new NamespaceNetwork(nodes);
         try {
             network.create();
@@ -68,14 +69,14 @@ public final class NamespaceNetwork implements Network {
     }
 
     private void create() throws IOException {
-        Programs.run("ip link add %s type bridge".formatted(bridge));
-        Programs.run("ip addr add %s.%d/24 dev %s".formatted(subnet, BRIDGE_HOST, bridge));
-        Programs.run("ip link set %s up".formatted(bridge));
+        Programs.run("ip link add %s type bridge".formatted(BRIDGE));
+        Programs.run("ip addr add %s.%d/24 dev %s".formatted(SUBNET, BRIDGE_HOST, BRIDGE));
+        Programs.run("ip link set %s up".formatted(BRIDGE));
         for (int node = 0; node < nodes; node++) {
             String namespace = namespace(node);
             Programs.run("ip netns add " + namespace);
             Programs.run("ip link add %s type veth peer name eth0 netns %s".formatted(veth(node), namespace));
-            Programs.run("ip link set %s master %s up".formatted(veth(node), bridge));
+            Programs.run("ip link set %s master %s up".formatted(veth(node), BRIDGE));
             Programs.run("ip -n %s addr add %s/24 dev eth0".formatted(namespace, host(node)));
             Programs.run("ip -n %s link set lo up".formatted(namespace));
             Programs.run("ip -n %s link set eth0 up".formatted(namespace));
@@ -84,18 +85,19 @@ public final class NamespaceNetwork implements Network {
                 && Programs.tryRun("tc -n %s qdisc del dev eth0 root".formatted(namespace(0)));
     }
 
+    /** Namespace names are shared by the whole machine, so they include the process id. */
     private String namespace(int node) {
-        return "mq-%d-n%d".formatted(pid, node + 1);
+        return "mq-%d-n%d".formatted(ProcessHandle.current().pid(), node + 1);
     }
 
     /** Returns the name of the virtual Ethernet (veth) interface that connects the bridge to a node. */
     private String veth(int node) {
-        return "mqv%dn%d".formatted(pid, node + 1);
+        return "mq-n" + (node + 1);
     }
 
     @Override
     public String host(int node) {
-        return "%s.%d".formatted(subnet, node + 1);
+        return "%s.%d".formatted(SUBNET, node + 1);
     }
 
     @Override
@@ -122,7 +124,7 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public void isolate(int node) throws IOException {
-        undo.add("ip link set %s master %s".formatted(veth(node), bridge));
+        undo.add("ip link set %s master %s".formatted(veth(node), BRIDGE));
         Programs.run("ip link set %s nomaster".formatted(veth(node)));
     }
 
@@ -141,29 +143,11 @@ public final class NamespaceNetwork implements Network {
 
     @Override
     public void close() {
-        removeNamespaces();
-        Programs.tryRun("ip link del " + bridge);
-        cleanup.close();
-    }
-
-    /**
-     * Keeps the bridge until this JVM has ended. Without the bridge's route, clients that are still reconnecting would
-     * send their requests to the machine's real network.
-     */
-    private void removeAtExit() {
-        removeNamespaces();
-        try {
-            // The end of the JVM closes the shell's standard input.
-            new ProcessBuilder("sh", "-c", "read _; ip link del " + bridge).start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void removeNamespaces() {
         for (int node = 0; node < nodes; node++) {
             Programs.tryRun("ip link del " + veth(node));
             Programs.tryRun("ip netns del " + namespace(node));
         }
+        Programs.tryRun("ip link del " + BRIDGE);
+        cleanup.close();
     }
 }

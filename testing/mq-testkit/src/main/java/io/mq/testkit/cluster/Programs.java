@@ -10,12 +10,12 @@ public final class Programs {
     private Programs() {}
 
     /**
-     * Runs a command and waits for it to exit.
+     * Runs a command and returns its output.
      *
      * @param line the program and its arguments, separated by spaces
      * @throws IOException if the program is missing or fails; the message includes its output
      */
-    public static void run(String line) throws IOException {
+    public static String run(String line) throws IOException {
         Process process = new ProcessBuilder(List.of(line.split(" ")))
                 .redirectErrorStream(true)
                 .start();
@@ -24,6 +24,7 @@ public final class Programs {
         if (status != 0) {
             throw new IOException("'%s' exited with status %d: %s".formatted(line, status, printed.strip()));
         }
+        return printed;
     }
 
     /** Runs a command, and returns whether it succeeded. */

@@ -61,7 +61,12 @@ public final class ServerProcess implements Closeable {
     /** Launches a server and waits until it is ready. */
     public static ServerProcess start(ServerOptions options) throws IOException {
         ServerProcess server = launch(options);
-        server.awaitReady();
+        try {
+            server.awaitReady();
+        } catch (IOException e) {
+            server.kill();
+            throw e;
+        }
         return server;
     }
 

@@ -19,6 +19,9 @@ final class KnownDamage {
     private long snapshotNumber;
     private boolean isManifestDamaged;
 
+    /** The segments that were already damaged when they were saved. */
+    private int damagedSegments;
+
     /** Records the result of verifying a snapshot. An older snapshot may share objects with the newest one. */
     synchronized void verified(Manifest checked, boolean isDeep, Set<StoredObject> found, Manifest newest) {
         checked.objects().forEach(missing::remove);
@@ -26,11 +29,27 @@ final class KnownDamage {
             checked.objects().forEach(corrupt::remove);
         }
         (isDeep ? corrupt : missing).addAll(found);
+        retainOnly(newest);
+    }
+
+    private void retainOnly(Manifest newest) {
         Set<StoredObject> needed = newest.objects().filter(objects()::contains).collect(Collectors.toSet());
         missing.retainAll(needed);
         corrupt.retainAll(needed);
         snapshotNumber = newest.id().number();
         isManifestDamaged = false;
+        damagedSegments =
+                (int) newest.segments().filter(Manifest.Segment::isDamaged).count();
+    }
+
+    synchronized void addCorrupt(Set<StoredObject> found, Manifest newest) {
+        corrupt.addAll(found);
+        retainOnly(newest);
+    }
+
+    synchronized void repaired(StoredObject object) {
+        missing.remove(object);
+        corrupt.remove(object);
     }
 
     synchronized void manifestDamaged(SnapshotId newest) {
@@ -44,11 +63,11 @@ final class KnownDamage {
 
     /** Returns the number of a snapshot's objects that are known to be missing or damaged, including its manifest. */
     synchronized int countIn(SnapshotId id) {
-        return id.number() == snapshotNumber ? objects().size() + (isManifestDamaged ? 1 : 0) : 0;
+        return id.number() == snapshotNumber ? objects().size() + damagedSegments + (isManifestDamaged ? 1 : 0) : 0;
     }
 
     static String describe(SnapshotId id, int count) {
-        return "snapshot %s cannot be restored in full (missing or damaged objects: %d); take a new one with 'mq snapshot create'. A tiered segment must instead be put back, and checked with 'mq snapshot verify --deep'"
+        return "snapshot %s cannot be restored in full (missing or damaged objects: %d); take a new one with 'mq snapshot create'. If the damage remains, this node has no sound copy, and 'mq snapshot verify --deep' names what to put back"
                 .formatted(id, count);
     }
 }

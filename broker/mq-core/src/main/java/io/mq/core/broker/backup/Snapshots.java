@@ -3,20 +3,21 @@ package io.mq.core.broker.backup;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.backup.SnapshotRepository;
-import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.CommitSnapshotCommand;
+import io.mq.core.broker.tier.Tiering;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
-import io.mq.core.state.StoreState;
+import io.mq.core.state.store.StoreState;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -35,6 +37,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Runs snapshot jobs on request and on a schedule. Jobs run one at a time, on the leader of the catalog shard.
@@ -48,6 +51,7 @@ public final class Snapshots {
     private static final int REMEMBERED_JOBS_MAX = 50;
     private static final int LISTINGS_MAX = 16;
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
@@ -57,6 +61,10 @@ public final class Snapshots {
     private final Optional<SnapshotOperations> operations;
     private final Shards shards;
     private final BrokerPlatform platform;
+
+    /** Reports a job that hangs. A failure is in {@link #problems} instead, where it stays without a retry. */
+    private final BackgroundTask task;
+
     private final ExecutorService jobThread = Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot"));
     private final ExecutorService listThread =
             Executors.newSingleThreadExecutor(BrokerThreads.named("mq-snapshot-list"));
@@ -75,6 +83,10 @@ public final class Snapshots {
     private long uploadedBytes;
     private long nextAttemptNanos;
     private long nextCleanupNanos;
+    private long nextMarkNanos;
+
+    /** The sum of the tiered logs' end offsets at the last marker. */
+    private long markedEnds;
 
     private interface Work {
         void run(SnapshotOperations operations, JobProgress job) throws IOException;
@@ -83,17 +95,21 @@ public final class Snapshots {
     /** Call this before the shards start to apply entries. A node without a store still takes part in cuts. */
     public Snapshots(
             SnapshotConfig config,
-            Optional<ObjectStore> store,
+            Optional<Tiering.CheckedStore> store,
             Shards shards,
             BrokerPlatform platform,
-            String version) {
+            String version,
+            Consumer<IOException> onLocalDamage) {
         this.config = config;
-        this.store = store;
+        this.store = store.map(Tiering.CheckedStore::objects);
+        this.task = shards.tasks().add("snapshots and the cleanup of the object store are stuck");
         this.shards = shards;
         this.platform = platform;
         ConsistentCut cut = new ConsistentCut(shards, platform.nanoClock());
-        this.operations = store.map(objects -> new SnapshotOperations(objects, shards, cut, platform, version));
+        this.operations =
+                store.map(objects -> new SnapshotOperations(objects, shards, cut, platform, version, onLocalDamage));
         this.nextAttemptNanos = platform.nanoClock().getAsLong();
+        this.nextMarkNanos = nextAttemptNanos;
         this.nextCleanupNanos = nextAttemptNanos;
     }
 
@@ -116,7 +132,7 @@ public final class Snapshots {
                     "keep must be at least 1, because the newest snapshot is never pruned",
                     Map.of("field", "keep"));
         }
-        return submit(SnapshotJob.Kind.PRUNE, (steps, job) -> steps.prune(kept, job));
+        return submit(SnapshotJob.Kind.PRUNE, (steps, job) -> steps.prune(kept, true, job));
     }
 
     public SnapshotJob job(String id) {
@@ -170,8 +186,9 @@ public final class Snapshots {
                 lastId,
                 last.map(snapshot -> Instant.ofEpochMilli(snapshot.timeMillis())),
                 jobs.stream().map(JobProgress::describe).toList(),
-                problems.values().stream()
-                        .findFirst()
+                operations
+                        .flatMap(SnapshotOperations::conflict)
+                        .or(() -> problems.values().stream().findFirst())
                         .or(() -> lastId.filter(id -> damaged > 0).map(id -> KnownDamage.describe(id, damaged))),
                 damaged,
                 failures,
@@ -185,7 +202,7 @@ public final class Snapshots {
     /** Starts the periodic check for a snapshot or cleanup that is due. */
     public void startOn(ScheduledExecutorService scheduler, DiskSpace diskSpace) {
         if (store.isPresent()) {
-            BrokerMaintenance.repeat(scheduler, "snapshot schedule", TICK, () -> step(diskSpace.isFull()));
+            shards.tasks().repeat(scheduler, "snapshot schedule", TICK, () -> step(diskSpace.isFull()));
         }
     }
 
@@ -194,6 +211,7 @@ public final class Snapshots {
         long now = platform.nanoClock().getAsLong();
         if (!shards.catalog().leadership().isLeading() || isStopping) {
             problems.clear();
+            operations.orElseThrow().keepLeftovers();
             isPublished = false;
             nextCleanupNanos = now;
         } else if (unfinishedJobs == 0 && shards.haveLevel(FeatureLevels.RELEASE_0_4)) {
@@ -202,7 +220,23 @@ public final class Snapshots {
             } else if (now - nextCleanupNanos >= 0) {
                 nextCleanupNanos = now + config.cleanupInterval().toNanos();
                 var unused = enqueue(SnapshotJob.Kind.PRUNE, this::cleanUp);
+            } else if (now - nextMarkNanos >= 0) {
+                nextMarkNanos = now + MARK_INTERVAL.toNanos();
+                markNewUploads();
             }
+        }
+    }
+
+    /** A copy of this node that has deleted a topic cannot tell later uploads from its own, except by a new marker. */
+    private void markNewUploads() {
+        long ends = shards.state().logs().stream()
+                .filter(log -> log.tier().count() > 0)
+                .mapToLong(log -> log.tier().end())
+                .sum();
+        if (ends != markedEnds) {
+            markedEnds = ends;
+            // This kind of job leaves the reported problems alone. After a failure, the next cleanup writes the marker.
+            var unused = enqueue(SnapshotJob.Kind.VERIFY, (steps, job) -> steps.mark());
         }
     }
 
@@ -219,17 +253,19 @@ public final class Snapshots {
     }
 
     private void createAndPrune(SnapshotOperations steps, JobProgress job) throws IOException {
-        steps.create(false, job);
-        var unused = remember(enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), pruning)));
+        try {
+            steps.create(false, job);
+        } finally {
+            // A snapshot may have failed for lack of the space that pruning frees.
+            var unused = remember(
+                    enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), false, pruning)));
+        }
     }
 
     private void cleanUp(SnapshotOperations steps, JobProgress job) throws IOException {
-        if (!isPublished) {
-            // The first epoch also gives a new cluster its history id, for which tiered storage waits.
-            var unused = steps.beginEpoch();
-            isPublished = true;
-        }
-        steps.cleanUp(job);
+        boolean needsEpoch = !isPublished;
+        isPublished = true;
+        steps.cleanUp(needsEpoch, job);
     }
 
     private synchronized SnapshotJob submit(SnapshotJob.Kind kind, Work work) {
@@ -253,9 +289,13 @@ public final class Snapshots {
     private synchronized JobProgress enqueue(SnapshotJob.Kind kind, Work work) {
         requireActive();
         long bytesPerSecond = kind == SnapshotJob.Kind.PRUNE ? Long.MAX_VALUE : config.bytesPerSecond();
-        JobProgress job = new JobProgress(kind, bytesPerSecond, platform, this::requireActive);
+        JobProgress job = new JobProgress(kind, bytesPerSecond, platform, () -> {
+            task.progressed();
+            requireActive();
+        });
         unfinishedJobs++;
-        lastJob = CompletableFuture.runAsync(() -> run(job, work), jobThread);
+        lastJob = CompletableFuture.runAsync(
+                () -> task.attempt(kind.name().toLowerCase(Locale.ROOT), () -> run(job, work)), jobThread);
         return job;
     }
 
@@ -279,7 +319,9 @@ public final class Snapshots {
         }
         boolean isSnapshot = result.kind() == SnapshotJob.Kind.CREATE;
         uploadedBytes += isSnapshot ? result.doneBytes() : 0;
-        if (failure.isEmpty()) {
+        // An incomplete snapshot has been saved. Its damage is reported for as long as it lasts.
+        if (failure.isEmpty() || failure.get().reason() == Reason.CORRUPT_DATA) {
+            failures += failure.isPresent() ? 1 : 0;
             problems.remove(result.kind());
             return;
         }

@@ -4,8 +4,9 @@ import static io.mq.core.broker.connection.Destinations.done;
 
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.command.ReleaseClaimCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -14,8 +15,8 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Claim.State;
 import io.mq.core.message.Names;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.ConnectionRecords;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.topic.Catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -159,7 +160,8 @@ public final class ClaimOperations {
                 .thenCompose(upToDate -> isOpen(connection, user)
                         ? journal.submit(new ReleaseClaimCommand(connection, State.HELD, Long.MAX_VALUE))
                         : CompletableFuture.completedFuture(false))
-                .thenComposeAsync(closed -> removeLeftovers(records.of(connection).stream()), executor);
+                .thenComposeAsync(
+                        closed -> removeLeftovers(records.of(connection).stream(), DeletionReason.REQUEST), executor);
     }
 
     private boolean isOpen(long connection, String user) {
@@ -188,14 +190,16 @@ public final class ClaimOperations {
     }
 
     /** Finishes the deletions that the given claims wait for. One failure does not stop the others. */
-    CompletableFuture<Void> removeLeftovers(Stream<Claim> claims) {
-        List<Claim> leftovers = claims.filter(this::isLeftover).toList();
+    CompletableFuture<Void> removeLeftovers(Stream<Claim> claims, DeletionReason reason) {
+        List<Claim> leftovers = claims.filter(this::isLeftover)
+                .filter(claim -> !destinations.isOnHold(claim, reason))
+                .toList();
         CompletableFuture<?>[] removals = new CompletableFuture<?>[leftovers.size()];
         for (int i = 0; i < removals.length; i++) {
             String key = leftovers.get(i).key();
             removals[i] = (i < DELETIONS_MAX ? done() : removals[i - DELETIONS_MAX])
                     .handle((removed, failure) -> key)
-                    .thenCompose(next -> inTurn(next, Destinations::done));
+                    .thenCompose(next -> inTurn(next, reason, Destinations::done));
         }
         return CompletableFuture.allOf(removals);
     }
@@ -207,11 +211,18 @@ public final class ClaimOperations {
     }
 
     private CompletableFuture<Void> removeLeftover(String key) {
+        return removeLeftover(key, DeletionReason.REQUEST);
+    }
+
+    private CompletableFuture<Void> removeLeftover(String key, DeletionReason reason) {
         return records.findAny(key)
                 .filter(this::isLeftover)
-                .map(claim -> (claim.state() == State.DELETING ? destinations.delete(claim) : done())
-                        .thenCompose(deleted -> journal.submit(new ReleaseClaimCommand(claim)))
-                        .thenAccept(removed -> {}))
+                .map(claim -> (claim.state() == State.DELETING
+                                ? destinations.tryDelete(claim, reason)
+                                : CompletableFuture.completedFuture(true))
+                        .thenCompose(isGone -> isGone
+                                ? journal.submit(new ReleaseClaimCommand(claim)).thenAccept(removed -> {})
+                                : done()))
                 .orElseGet(Destinations::done);
     }
 
@@ -221,10 +232,15 @@ public final class ClaimOperations {
 
     /** Runs an operation after the earlier ones on its key, with current state and with no deletion left unfinished. */
     private CompletableFuture<Void> inTurn(String key, Supplier<CompletableFuture<Void>> operation) {
+        return inTurn(key, DeletionReason.REQUEST, operation);
+    }
+
+    private CompletableFuture<Void> inTurn(
+            String key, DeletionReason leftoverReason, Supplier<CompletableFuture<Void>> operation) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         return Objects.requireNonNullElseGet(lastOperations.put(key, ended), Destinations::done)
                 .thenCompose(turn -> caughtUp())
-                .thenCompose(upToDate -> removeLeftover(key))
+                .thenCompose(upToDate -> removeLeftover(key, leftoverReason))
                 .thenComposeAsync(removed -> operation.get(), executor)
                 .whenCompleteAsync(
                         (result, failure) -> {

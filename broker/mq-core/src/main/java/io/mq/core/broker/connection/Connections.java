@@ -1,17 +1,18 @@
 package io.mq.core.broker.connection;
 
-import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.ReleaseClaimCommand;
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.DeliverySettings;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
-import io.mq.core.state.ConnectionRecords;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public final class Connections {
 
     private final Config config;
     private final Shards shards;
+    private final BackgroundTask task;
     private final ConnectionRecords records;
     private final FeatureLevelUpgrader levels;
     private final Destinations destinations;
@@ -87,6 +89,7 @@ public final class Connections {
             BrokerPlatform platform) {
         this.config = config;
         this.shards = shards;
+        this.task = shards.tasks().add("the cleanup after ended connections fails");
         this.records = shards.catalog().state().connections();
         this.levels = levels;
         this.destinations = destinations;
@@ -98,7 +101,7 @@ public final class Connections {
 
     public void startOn(ScheduledExecutorService scheduler) {
         shards.catalog().leadership().onChange(deadlines::clear);
-        BrokerMaintenance.repeat(scheduler, "review of connections", Duration.ofMillis(250), () -> {
+        task.repeat(scheduler, Duration.ofMillis(250), () -> {
             var unused = review();
         });
     }
@@ -177,18 +180,19 @@ public final class Connections {
         }
         deadlines.keySet().removeIf(id -> records.findRecord(id).isEmpty());
         if (expiry.isDone()) {
-            expiry = CompletableFuture.allOf(records.all()
-                    .filter(claim -> claim.kind() == Claim.Kind.CONNECTION && isOverdue(claim))
-                    .map(this::expire)
-                    .toArray(CompletableFuture[]::new));
+            expiry = task.track(
+                    "connection records",
+                    () -> CompletableFuture.allOf(records.all()
+                            .filter(claim -> claim.kind() == Claim.Kind.CONNECTION && isOverdue(claim))
+                            .map(this::expire)
+                            .toArray(CompletableFuture[]::new)));
         }
         if (cleanup.isDone()) {
-            cleanup = claims.removeLeftovers(records.all());
+            cleanup = task.track(
+                    "temporary destinations and subscriptions",
+                    () -> claims.removeLeftovers(records.all(), DeletionReason.ABANDONED));
         }
-        return CompletableFuture.allOf(expiry, cleanup).exceptionally(failure -> {
-            LOG.log(Level.DEBUG, "The cleanup after connections will be retried: {0}", failure.toString());
-            return null;
-        });
+        return CompletableFuture.allOf(expiry, cleanup).exceptionally(reported -> null);
     }
 
     private boolean isOverdue(Claim record) {

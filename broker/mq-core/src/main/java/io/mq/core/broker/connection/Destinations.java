@@ -5,19 +5,21 @@ import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.ExpireProducersCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.ConnectionRecords;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateView;
+import io.mq.core.state.connection.ConnectionRecords;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -97,9 +99,9 @@ public final class Destinations {
 
     /** A producer who may not create the group can do without it, if the topic keeps its messages for the group. */
     private CompletableFuture<Void> completeQueue(Requester requester, Topic topic, GroupSettings.Change settings) {
-        Lifetime lifetime = topic.config().lifetime();
-        boolean keepsMessages = !lifetime.deleteSettled().orElse(false)
-                || lifetime.keepUnsettled().orElse(false);
+        TopicConfig config = topic.config();
+        boolean keepsMessages = !config.get(TopicSetting.DELETE_SETTLED).orElse(false)
+                || config.get(TopicSetting.KEEP_UNSETTLED).orElse(false);
         return done().thenCompose(
                         ready -> createGroup(requester, topic.name(), topic, settings, StartPosition.EARLIEST))
                 .exceptionallyCompose(failure -> keepsMessages && Failures.hasReason(failure, Reason.PERMISSION_DENIED)
@@ -123,12 +125,13 @@ public final class Destinations {
             return done();
         }
         // With keep_unsettled, a queue keeps its messages even while its group is missing.
-        Lifetime lifetime = new Lifetime(
-                Optional.empty(), isQueue ? Optional.of(true) : Optional.empty(), Optional.empty(), Optional.of(true));
+        TopicConfig config = TopicConfig.DEFAULTS
+                .withOptional(TopicSetting.KEEP_UNSETTLED, isQueue ? Optional.of(true) : Optional.empty())
+                .with(TopicSetting.DELETE_SETTLED, true);
         // Dead letters must stay for a redrive, whether or not anyone reads their topic.
         boolean hasDeadLetters = name.endsWith(Names.DEAD_LETTER_SUFFIX);
         return requester
-                .createTopic(name, hasDeadLetters ? TopicConfig.DEFAULTS : TopicConfig.DEFAULTS.withLifetime(lifetime))
+                .createTopic(name, hasDeadLetters ? TopicConfig.DEFAULTS : config)
                 .thenCompose(created -> caughtUpIfSharded());
     }
 
@@ -177,8 +180,27 @@ public final class Destinations {
         }
     }
 
-    /** Deletes what is left of a claim's topics and group. */
-    CompletableFuture<Void> delete(Claim claim) {
+    /** Deletes what is left of a claim's topics and group. The result is false if the deletion is on hold. */
+    CompletableFuture<Boolean> tryDelete(Claim claim, DeletionReason reason) {
+        return shards.deletions().trySubmit(deletionOf(claim, reason), () -> delete(claim));
+    }
+
+    boolean isOnHold(Claim claim, DeletionReason reason) {
+        return shards.deletions().findHold(deletionOf(claim, reason)).isPresent();
+    }
+
+    private Deletion deletionOf(Claim claim, DeletionReason reason) {
+        return new Deletion(
+                // Only a request ends a durable subscription, even if the cleanup finishes the deletion.
+                claim.kind().isDurable() ? DeletionReason.REQUEST : reason,
+                claim.kind().toString().replace('_', ' ') + " '" + claim.name() + "'",
+                claim.kind().hasTopic()
+                        ? state.topic(claim.name())
+                        : state.topicsOf(claim.name()).stream().findFirst(),
+                false);
+    }
+
+    private CompletableFuture<Void> delete(Claim claim) {
         String name = claim.name();
         // Delete the dead-letter topic second, because it can be created for as long as its origin exists.
         return (claim.kind().hasTopic()
@@ -197,7 +219,7 @@ public final class Destinations {
                         shard.state().producers().producersOf(topic.get().id()))
                 .distinct()
                 .toList();
-        return topics.delete(name)
+        return topics.deletePermitted(topic.get())
                 .thenCompose(deleted -> caughtUpIfSharded())
                 .thenCompose(upToDate -> CompletableFuture.allOf(
                         producers.stream().flatMap(this::expireIfUnused).toArray(CompletableFuture[]::new)));

@@ -4,7 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Names;
-import io.mq.core.state.ConnectionRecords;
+import io.mq.core.state.connection.ConnectionRecords;
 import java.util.Optional;
 
 /**

@@ -3,10 +3,10 @@ package io.mq.core.broker.encryption;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
-import io.mq.core.command.UseMasterKeyCommand;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -14,8 +14,8 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.TopicKey;
-import io.mq.core.state.TransactionRow;
-import java.io.IOException;
+import io.mq.core.state.transaction.TransactionRow;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
@@ -52,6 +52,7 @@ public final class EncryptionMaintenance {
     private final LongPredicate isKnownToAll;
     private final SegmentEncryptor segments;
     private final BatchEncryptor batches;
+    private final BackgroundTask task;
 
     /** The encryption of prepared transactions that is in progress. Used only by {@link #step}. */
     private CompletableFuture<Void> encrypting = CompletableFuture.completedFuture(null);
@@ -62,6 +63,7 @@ public final class EncryptionMaintenance {
         this.keyring = keyring;
         this.isKnownToAll = isKnownToAll;
         this.batches = keys;
+        this.task = shards.tasks().add("encryption cannot be enabled, or its keys cannot be rotated");
         this.segments = new SegmentEncryptor(shards, keyring, keys);
     }
 
@@ -105,8 +107,10 @@ public final class EncryptionMaintenance {
         }
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading() && shard.state().featureLevel() >= FeatureLevels.SECURITY) {
-                maintainKeys(shard, wanted.get());
-                encryptPrepared(shard);
+                task.attempt("shard " + shard.number(), () -> {
+                    maintainKeys(shard, wanted.get());
+                    encryptPrepared(shard);
+                });
             }
         }
     }
@@ -116,7 +120,7 @@ public final class EncryptionMaintenance {
      *
      * @param isStopping returns true if the work should stop early
      */
-    public void encryptStored(long bytesMax, BooleanSupplier isStopping) throws IOException {
+    public void encryptStored(long bytesMax, BooleanSupplier isStopping) {
         if (keyring.masterKeyId().isPresent()) {
             segments.advance(bytesMax, isStopping);
         }
@@ -129,7 +133,7 @@ public final class EncryptionMaintenance {
                     .limit(TRANSACTIONS_MAX)
                     .map(row -> batches.encryptPrepared(shard, row.id()))
                     .toArray(CompletableFuture<?>[]::new));
-            logFailure(shard, encrypting);
+            task.start("the prepared transactions of shard " + shard.number(), () -> encrypting);
         }
     }
 
@@ -154,7 +158,9 @@ public final class EncryptionMaintenance {
                 boolean hasPlain = shard.state().keys().masterKeyId().isEmpty()
                         && !shards.catalog().state().isNew();
                 CompletableFuture<Long> used = switchMasterKey(shard, masterKeyId);
-                logFailure(shard, hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
+                task.start(
+                        "the master key of shard " + shard.number(),
+                        () -> hasPlain ? used.thenCompose(before -> fillLogFile(shard)) : used);
             }
             return;
         }
@@ -169,7 +175,8 @@ public final class EncryptionMaintenance {
                 .filter(key ->
                         shards.catalog().state().catalog().find(key.topicId()).isPresent())
                 .limit(KEYS_MAX)
-                .forEach(key -> logFailure(shard, rewrap(shard, key, masterKeyId)));
+                .forEach(key ->
+                        task.start("topic key " + Keyring.name(key.id()), () -> rewrap(shard, key, masterKeyId)));
     }
 
     public static CompletableFuture<Long> switchMasterKey(Shard shard, long masterKeyId) {
@@ -200,17 +207,6 @@ public final class EncryptionMaintenance {
 
     private CompletableFuture<Boolean> rewrap(Shard shard, TopicKey key, long masterKeyId) {
         return shard.journal().submit(new AddTopicKeyCommand(keyring.rewrap(key, masterKeyId)));
-    }
-
-    private static void logFailure(Shard shard, CompletableFuture<?> change) {
-        var unused = change.exceptionally(e -> {
-            LOG.log(
-                    Level.DEBUG,
-                    "Encryption maintenance of shard {0} will be retried: {1}",
-                    shard.number(),
-                    e.toString());
-            return null;
-        });
     }
 
     /**

@@ -1,29 +1,19 @@
 package io.mq.core.broker.encryption;
 
-import io.mq.batch.BatchCipher;
-import io.mq.batch.EncryptedBatch;
-import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.encryption.Keyring;
-import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.security.GeneralSecurityException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -34,8 +24,6 @@ import java.util.function.BooleanSupplier;
  */
 final class SegmentEncryptor {
 
-    private static final Logger LOG = System.getLogger(SegmentEncryptor.class.getName());
-
     /** The number of bytes rewritten between two checks for shutdown. */
     private static final int STEP_BYTES = 1 << 20;
 
@@ -45,8 +33,7 @@ final class SegmentEncryptor {
     private final Keyring keyring;
     private final BatchEncryptor keys;
 
-    /** Logs with a corrupt segment. They are skipped, so that the file stays unchanged for an operator to repair. */
-    private final Set<SegmentLog> damaged = Collections.newSetFromMap(new WeakHashMap<>());
+    private final BackgroundTask task;
 
     private volatile long plainBytes = UNKNOWN;
 
@@ -54,6 +41,7 @@ final class SegmentEncryptor {
         this.shards = shards;
         this.keyring = keyring;
         this.keys = keys;
+        this.task = shards.tasks().add("older messages cannot be encrypted");
     }
 
     /** Returns the number of bytes that are not encrypted yet, or empty before the first scan. Thread-safe. */
@@ -63,7 +51,7 @@ final class SegmentEncryptor {
     }
 
     /** Encrypts whole segments until about {@code bytesMax} bytes have been processed. */
-    void advance(long bytesMax, BooleanSupplier isStopping) throws IOException {
+    void advance(long bytesMax, BooleanSupplier isStopping) {
         long budget = bytesMax;
         long plain = 0;
         for (Shard shard : shards.all()) {
@@ -77,27 +65,29 @@ final class SegmentEncryptor {
                 if (log.isEmpty()) {
                     continue;
                 }
-                try {
-                    long bytes = SegmentRewrite.plainBytes(log.get());
-                    boolean isDue = bytes > 0 && budget > 0 && !damaged.contains(log.get());
-                    if (isDue && isAllowed && !isStopping.getAsBoolean()) {
-                        budget -= encrypt(shard, partition, log.get(), isStopping);
-                        bytes = SegmentRewrite.plainBytes(log.get());
-                    }
-                    plain += bytes;
-                } catch (NoSuchFileException e) {
-                    LOG.log(
-                            Level.DEBUG,
-                            "Retention deleted a segment while it was being encrypted: {0}",
-                            e.getMessage());
-                } catch (CorruptFileException e) {
-                    if (damaged.add(log.get())) {
-                        LOG.log(Level.WARNING, "Cannot encrypt a damaged segment: {0}", e.getMessage());
-                    }
+                long bytes = SegmentRewrite.plainBytes(log.get());
+                if (bytes > 0 && budget > 0 && isAllowed && !isStopping.getAsBoolean()) {
+                    budget -= tryEncrypt(shard, partition, log.get(), isStopping);
+                    bytes = SegmentRewrite.plainBytes(log.get());
                 }
+                plain += bytes;
             }
         }
         plainBytes = plain;
+    }
+
+    /** A failure must not stop the other logs. A damaged segment fails only once, and then awaits its repair. */
+    private long tryEncrypt(Shard shard, PartitionId partition, SegmentLog log, BooleanSupplier isStopping) {
+        String topic = shard.state()
+                .catalog()
+                .find(partition.topicId())
+                .map(Topic::name)
+                .orElse("");
+        AtomicLong bytes = new AtomicLong();
+        task.attempt(
+                "topic '%s', partition %s".formatted(topic, partition.name()),
+                () -> bytes.set(encrypt(shard, partition, log, isStopping)));
+        return bytes.get();
     }
 
     private static List<PartitionId> partitions(Shard shard) {
@@ -111,9 +101,9 @@ final class SegmentEncryptor {
         if (key.isEmpty()) {
             return 0;
         }
-        BatchCipher cipher = keyring.cipher(key.get());
-        Optional<SegmentRewrite> begun = SegmentRewrite.ofOldestPlain(
-                log, batch -> encrypted(batch, partition, key.get().id(), cipher));
+        LogEncryption encryption = new LogEncryption(keyring, shard.state().keys(), partition);
+        Optional<SegmentRewrite> begun =
+                SegmentRewrite.ofOldestPlain(log, batch -> encryption.encrypt(batch, key.get()));
         if (begun.isEmpty()) {
             return 0;
         }
@@ -127,29 +117,5 @@ final class SegmentEncryptor {
             }
             return rewrite.bytes();
         }
-    }
-
-    /** Encrypts a batch and verifies the result by decrypting it, because the encrypted batch will be the only copy. */
-    private static RecordBatch encrypted(RecordBatch batch, PartitionId partition, long keyId, BatchCipher cipher) {
-        if (batch.isEncrypted()) {
-            return batch;
-        }
-        RecordBatch encrypted =
-                EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), keyId, cipher);
-        encrypted.stamp(batch.baseOffset(), batch.leaderEpoch());
-        try {
-            RecordBatch decrypted = EncryptedBatch.decrypt(
-                    encrypted,
-                    partition.topicId(),
-                    partition.partition(),
-                    cipher,
-                    ByteBuffer.allocate(batch.sizeInBytes()));
-            if (decrypted.bytes().equals(batch.bytes())) {
-                return encrypted;
-            }
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a newly encrypted batch cannot be decrypted", e);
-        }
-        throw new IllegalStateException("a newly encrypted batch differs from the original after decryption");
     }
 }

@@ -1,11 +1,9 @@
 package io.mq.core.broker.fetch;
 
-import io.mq.batch.InvalidBatchException;
+import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordCodec;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.delivery.BatchCutter;
-import io.mq.core.delivery.BatchRecords;
 import io.mq.core.delivery.DeliveryAttempts;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
@@ -15,20 +13,20 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.LogCursor;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogSlice;
-import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -168,8 +166,7 @@ public final class MessageFetcher {
     private interface LogRead<T> {
 
         /** @param resumed the offset at which the previous step stopped; empty for the first step */
-        Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed)
-                throws IOException, OffsetOutOfRangeException;
+        Step<T> from(Topic topic, PartitionId partition, SegmentLog log, Optional<Long> resumed) throws IOException;
     }
 
     /**
@@ -246,20 +243,14 @@ public final class MessageFetcher {
         try {
             return call.logRead()
                     .from(call.topic(), call.partition(), log, resumed.map(at -> Math.max(at, log.start())));
-        } catch (OffsetOutOfRangeException e) {
-            throw BrokerException.of(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    "%s; request an offset in this range, whose end is the offset of the next message"
-                            .formatted(e.getMessage()),
-                    Map.of("start", Long.toString(e.start()), "end", Long.toString(e.end())));
         } catch (IOException e) {
             throw context.unreadable(e);
         }
     }
 
-    private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax)
-            throws IOException, OffsetOutOfRangeException {
-        LogSlice slice = decrypted(id, log, log.read(new LogCursor(offset), bytesMax));
+    private Step<FetchedBatches> batches(Topic topic, PartitionId id, SegmentLog log, long offset, int bytesMax) {
+        LogReader reader = context.readers().of(id, log);
+        LogSlice slice = reader.read(offset, bytesMax, LargeBatches.WHOLE).orThrow();
         if (slice.isEmpty()) {
             return new Step<>(new FetchedBatches(slice.bytes(), log.start(), offset), offset);
         }
@@ -267,7 +258,7 @@ public final class MessageFetcher {
         BatchCutter.Cut cut = new BatchCutter(filter, id, log, new DeliveryAttempts(), bytesMax, Integer.MAX_VALUE)
                 .cut(slice, offset);
         return cut.slice().isEmpty()
-                ? new Step<>(null, filter.resumeAt(log, slice, cut.nextOffset()))
+                ? new Step<>(null, filter.resumeAt(reader, slice, cut.nextOffset()))
                 : new Step<>(new FetchedBatches(cut.slice().bytes(), log.start(), log.end()), cut.nextOffset());
     }
 
@@ -282,30 +273,23 @@ public final class MessageFetcher {
             long offset,
             int messagesMax,
             int bytesMax,
-            LongPredicate memory)
-            throws IOException, OffsetOutOfRangeException {
+            LongPredicate memory) {
         List<Fetched.Message> messages = new ArrayList<>();
         try {
             return gather(topic, id, log, offset, messagesMax, bytesMax, new FetchMemory(memory), messages);
         } catch (BrokerException e) {
+            if (e.getCause() instanceof CorruptFileException && messages.isEmpty()) {
+                throw e.atOffsets(offset, log.damage().skip(offset));
+            }
             if (e.reason() != Reason.BROKER_BUSY || messages.isEmpty()) {
                 throw e;
-            }
-        } catch (SegmentNotCachedException miss) {
-            if (messages.isEmpty()) {
-                throw miss;
-            }
-        } catch (CorruptFileException e) {
-            if (messages.isEmpty()) {
-                throw context.unreadable(e).atOffsets(offset, log.endOfDamage(offset));
             }
         } finally {
             if (messages.isEmpty()) {
                 var unused = memory.test(0);
             }
         }
-        // The read hit the memory limit, a cache miss or corrupt data after some messages were read. Return those
-        // messages instead of the error. The client's next fetch starts at the offset that failed.
+        // The read hit the memory limit after some messages were read. Return those messages instead of the error.
         return new Step<>(
                 new Fetched(topic, id, log.start(), log.end(), messages),
                 messages.get(messages.size() - 1).offset() + 1);
@@ -319,73 +303,73 @@ public final class MessageFetcher {
             int messagesMax,
             int bytesMax,
             FetchMemory memory,
-            List<Fetched.Message> messages)
-            throws IOException, OffsetOutOfRangeException {
-        LogCursor cursor = new LogCursor(offset);
+            List<Fetched.Message> messages) {
+        LogReader reader = context.readers().of(id, log, memory::allocate, memory::allocate);
         DeliveryFilter filter = filter(topic);
+        long next = offset;
         long bytes = 0;
         long skippedBytes = 0;
-        LogSlice slice =
-                context.batches().read(id, log, cursor, Math.min(READ_BYTES, bytesMax), memory::allocate, false);
-        while (!slice.isEmpty() && skippedBytes < READ_BYTES) {
-            for (RecordBatch batch : context.decryptor()
-                    .decrypt(id, log, slice, memory::allocate)
-                    .batches()) {
+        do {
+            int readBytes = messages.isEmpty() ? Math.min(READ_BYTES, bytesMax) : READ_BYTES;
+            ReadResult<LogSlice> read = reader.read(next, readBytes, LargeBatches.SPLIT);
+            boolean isCorrupt = read instanceof ReadResult.Damaged<LogSlice> damaged
+                    && damaged.cause() instanceof CorruptFileException;
+            if (!messages.isEmpty() && (isCorrupt || read.isDownloading())) {
+                // The client's next fetch starts at this offset, and then fails or waits.
+                break;
+            }
+            LogSlice slice = read.orThrow();
+            if (slice.isEmpty()) {
+                break;
+            }
+            for (RecordBatch batch : slice.batches()) {
                 memory.decompress(batch);
-                int first = (int) (cursor.nextOffset() - batch.baseOffset());
-                List<ByteBuffer> records = BatchRecords.of(topic, id, batch);
-                if (records.isEmpty()) {
-                    context.listener().skippedUnreadable(topic, batch.count() - first);
+                BatchRecords records = BatchRecords.of(topic, id, batch);
+                if (records.isMalformed()) {
+                    context.listener().skippedUnreadable(topic, batch.nextOffset() - next);
                 }
-                for (int i = first; i < records.size(); i++) {
+                for (OffsetRecord record : records.from(next)) {
                     Optional<Fetched.Message> message = messages.size() == messagesMax
                             ? Optional.empty()
-                            : message(topic, id, filter, batch, i, records.get(i));
-                    int size = records.get(i).remaining();
+                            : message(topic, id, filter, batch, records, record);
+                    int size = record.encoded().remaining();
                     bytes += message.isPresent() ? size + message.get().record().headerOverheadBytes() : 0;
                     skippedBytes += message.isPresent() ? 0 : size;
                     if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
-                        return new Step<>(
-                                new Fetched(topic, id, log.start(), log.end(), messages), batch.baseOffset() + i);
+                        return new Step<>(new Fetched(topic, id, log.start(), log.end(), messages), record.offset());
                     }
                     message.map(memory::keep).ifPresent(messages::add);
                 }
-                cursor.moveTo(batch.nextOffset());
+                next = batch.nextOffset();
             }
             if (messages.isEmpty()) {
-                return new Step<>(null, filter.resumeAt(log, slice, cursor.nextOffset()));
+                return new Step<>(null, filter.resumeAt(reader, slice, next));
             }
-            if (messages.size() == messagesMax) {
-                break;
-            }
-            slice = context.batches().read(id, log, cursor, READ_BYTES, memory::allocate, false);
-        }
+        } while (messages.size() < messagesMax && skippedBytes < READ_BYTES);
         // If no message was found, report the offset of this read as the end of the partition. After an empty result,
         // the client continues at the reported end. log.end() may have grown since the read, so reporting that value
         // could make the client skip the new messages.
         long end = messages.isEmpty() ? offset : log.end();
-        return new Step<>(new Fetched(topic, id, log.start(), end, messages), cursor.nextOffset());
-    }
-
-    private LogSlice decrypted(PartitionId id, SegmentLog log, LogSlice slice) throws IOException {
-        return context.decryptor().decrypt(id, log, slice, ByteBuffer::allocate);
+        return new Step<>(new Fetched(topic, id, log.start(), end, messages), next);
     }
 
     /** Decodes a message. Returns empty if the message has expired or is malformed. */
     private Optional<Fetched.Message> message(
-            Topic topic, PartitionId id, DeliveryFilter filter, RecordBatch batch, int number, ByteBuffer record) {
-        long offset = batch.baseOffset() + number;
-        try {
-            RecordCodec.requireReadable(record.duplicate());
-        } catch (InvalidBatchException e) {
-            BatchRecords.unreadable(topic, id, offset, offset, e);
+            Topic topic,
+            PartitionId id,
+            DeliveryFilter filter,
+            RecordBatch batch,
+            BatchRecords records,
+            OffsetRecord record) {
+        Optional<Record> decoded = records.decode(record);
+        if (decoded.isEmpty()) {
             context.listener().skippedUnreadable(topic, 1);
             return Optional.empty();
         }
-        if (!filter.admits(batch, record, id, offset, 1)) {
+        if (!filter.admits(batch, record, id, 1)) {
             return Optional.empty();
         }
-        return Optional.of(new Fetched.Message(
-                offset, Instant.ofEpochMilli(batch.appendTimeMillis()), RecordCodec.decodeCompactly(record)));
+        return Optional.of(
+                new Fetched.Message(record.offset(), Instant.ofEpochMilli(batch.appendTimeMillis()), decoded.get()));
     }
 }

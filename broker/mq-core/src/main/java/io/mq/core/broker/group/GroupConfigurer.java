@@ -2,7 +2,7 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.ConfigureGroupCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;

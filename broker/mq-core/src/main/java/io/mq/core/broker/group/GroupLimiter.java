@@ -2,14 +2,16 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
-import io.mq.core.state.GroupOffset;
 import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +85,7 @@ public final class GroupLimiter {
         Set<String> live = subscriptions.groupsWithMembers();
         List<String> idle = groups.stream()
                 .filter(group -> !live.contains(group) && !hasCommitsOrSettings(group))
+                .filter(group -> shards.deletions().findHold(evictionOf(group)).isEmpty())
                 .limit(count)
                 .toList();
         idle.forEach(this::evictIfIdle);
@@ -103,11 +106,23 @@ public final class GroupLimiter {
                 () -> shards.passBarriers()
                         .thenCompose(passed -> hasCommitsOrSettings(group) || subscriptions.hasMembers(group)
                                 ? CompletableFuture.completedFuture(false)
-                                : deleteEverywhere(group)
-                                        .whenComplete((existed, failure) -> subscriptions.groupDeleted(group))));
+                                : shards.deletions()
+                                        .trySubmit(
+                                                evictionOf(group),
+                                                () -> deleteEverywhere(group)
+                                                        .whenComplete((existed, failure) ->
+                                                                subscriptions.groupDeleted(group)))));
     }
 
-    CompletableFuture<Boolean> deleteEverywhere(String group) {
+    private static Deletion evictionOf(String group) {
+        return Deletion.of(DeletionReason.IDLE, "group '" + group + "'");
+    }
+
+    CompletableFuture<Boolean> deleteOnRequest(String group) {
+        return shards.deletions().submitRequested("group '" + group + "'", () -> deleteEverywhere(group));
+    }
+
+    private CompletableFuture<Boolean> deleteEverywhere(String group) {
         return shards.all().stream()
                 .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
                 .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))

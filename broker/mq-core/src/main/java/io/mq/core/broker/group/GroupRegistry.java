@@ -3,13 +3,12 @@ package io.mq.core.broker.group;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
-import io.mq.core.command.DeleteGroupRecordCommand;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PutGroupRecordCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.state.GroupRecords;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.task.BackgroundTask;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Set;
@@ -23,10 +22,9 @@ import java.util.stream.Collectors;
  */
 public final class GroupRegistry {
 
-    private static final Logger LOG = System.getLogger(GroupRegistry.class.getName());
-
     private final Shards shards;
     private final InstantSource clock;
+    private final BackgroundTask progress;
 
     /** The records of the groups that had no offsets during the previous sweep. Accessed only by {@link #sweep}. */
     private Set<GroupRecord> emptyBefore = Set.of();
@@ -34,6 +32,7 @@ public final class GroupRegistry {
     public GroupRegistry(Shards shards, InstantSource clock) {
         this.shards = shards;
         this.clock = clock;
+        this.progress = shards.tasks().add("the records of groups cannot be updated");
     }
 
     /**
@@ -83,14 +82,11 @@ public final class GroupRegistry {
         emptyBefore = empty;
     }
 
-    private static void delete(Shard shard, GroupRecord group) {
+    private void delete(Shard shard, GroupRecord group) {
         submit(shard, new DeleteGroupRecordCommand(group.name(), group.createdAt()));
     }
 
-    private static void submit(Shard shard, Command<Boolean> command) {
-        var unused = shard.journal().submit(command).exceptionally(failure -> {
-            LOG.log(Level.DEBUG, "Shard {0} did not accept {1}: {2}", shard.number(), command, failure);
-            return false;
-        });
+    private void submit(Shard shard, Command<Boolean> command) {
+        progress.start("shard " + shard.number(), () -> shard.journal().submit(command));
     }
 }

@@ -2,7 +2,7 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.CommitOffsetCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.FirstOffsets;
 import io.mq.core.delivery.GroupStarts;
@@ -12,7 +12,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.state.group.GroupOffset;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

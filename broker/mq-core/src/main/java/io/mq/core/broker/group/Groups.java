@@ -4,10 +4,10 @@ import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.CommitOffsetCommand.Committed;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.SeekCommand.Sought;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.CommitOffsetCommand.Committed;
+import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.MemberDescription;
@@ -22,9 +22,9 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.Queues;
-import io.mq.core.state.Catalog;
-import io.mq.core.state.GroupOffset;
 import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -277,7 +277,8 @@ public final class Groups {
     /** Updates the lag of filtered groups and forgets deleted groups. Must be called before each sample. */
     public CompletableFuture<Void> refreshStatistics(Set<String> existing) {
         stalls.retain(existing);
-        return scanner.advance();
+        // The periodic scan reports failures.
+        return scanner.advance().exceptionally(failure -> null);
     }
 
     private List<MemberDescription> members(String group) {
@@ -343,7 +344,7 @@ public final class Groups {
                 .change(group, () -> {
                     // Check again, because a member may have joined while the deletion was waiting in the sequencer.
                     requireDeletable(group);
-                    return limiter.deleteEverywhere(group);
+                    return limiter.deleteOnRequest(group);
                 })
                 .thenApply(existed -> {
                     subscriptions.groupDeleted(group);

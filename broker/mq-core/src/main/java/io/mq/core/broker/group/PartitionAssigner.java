@@ -2,8 +2,8 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AssignPartitionCommand;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.group.AssignPartitionCommand;
 import io.mq.core.delivery.GroupAssigner;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;

@@ -4,7 +4,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.broker.group.StallDetector.Moment;
-import io.mq.core.command.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.overview.Stall;
 import io.mq.core.overview.Stall.Cause;

@@ -12,8 +12,8 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.command.Command;
-import io.mq.core.command.ExpireProducersCommand;
-import io.mq.core.command.ExpireTransactorsCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.transaction.ExpireTransactorsCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;
 import io.mq.core.config.RetentionSettings;
@@ -21,9 +21,9 @@ import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.Scrubber;
+import io.mq.core.task.Action;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -39,8 +39,6 @@ import java.util.function.LongSupplier;
  * ending stalled subscriptions and rate sampling.
  */
 public final class BrokerMaintenance {
-
-    private static final Logger LOG = System.getLogger(BrokerMaintenance.class.getName());
 
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -105,6 +103,7 @@ public final class BrokerMaintenance {
     private final InstantSource clock;
     private final LongSupplier nanoClock;
     private final long startNanos;
+    private final BackgroundTask expiryTask;
 
     /** Accessed only by the producer expiry task. */
     private final ClockJumpDetector clockJumps;
@@ -148,35 +147,35 @@ public final class BrokerMaintenance {
         this.listener = listener;
         this.clock = clock;
         this.nanoClock = nanoClock;
+        this.expiryTask = shards.tasks().add("idle producers cannot be expired");
         this.clockJumps = new ClockJumpDetector(clock, nanoClock);
         this.startNanos = nanoClock.getAsLong();
         this.lastSampleNanos = startNanos;
         this.scrubStartNanos = lastSampleNanos - schedule.scrubInterval.toNanos();
     }
 
-    public interface Task {
-        void run() throws IOException;
-    }
-
     /** Schedules all tasks. They run until the scheduler is shut down. */
     public void startOn(ScheduledExecutorService scheduler, Executor fsyncs) {
         repeat(scheduler, "disk space check", TICK, this::checkDiskSpace);
         for (Shard shard : shards.all()) {
-            repeat(scheduler, "checkpoint", TICK, () -> checkpointIfDue(shard.data(), fsyncs));
+            shards.tasks().add("checkpoints fail").repeat(scheduler, TICK, () -> checkpointIfDue(shard.data(), fsyncs));
+            repeat(
+                    scheduler,
+                    "deletion of obsolete files",
+                    SECOND,
+                    shard.data().checkpointer()::requireObsoleteFilesDeleted);
         }
         if (shards.count() > 1) {
-            repeat(scheduler, "topic propagation", TICK, propagator::reconcile);
+            propagator.startOn(scheduler, TICK);
             repeat(scheduler, "group propagation", SECOND, registry::propagate);
             // End the subscriptions that another node should now serve. Leader changes already trigger this check. It
             // must also run periodically, because raising the feature level can change a group's coordinator too.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);
         }
-        RetentionEnforcer retention = new RetentionEnforcer(shards, schedule, queues.maintenance(), clock);
-        repeat(scheduler, "retention", schedule.retentionInterval, retention::enforce);
-        repeat(scheduler, "review of the retention hold", SECOND, retention::reviewHold);
+        new RetentionEnforcer(shards, schedule, queues.maintenance(), clock).startOn(scheduler, diskSpace);
         repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.maintenance()::step);
         repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
-        repeat(scheduler, "expiry of producers", schedule.retentionInterval, this::expireProducers);
+        expiryTask.repeat(scheduler, schedule.retentionInterval, this::expireProducers);
         repeat(scheduler, "group cleanup", MINUTE, registry::sweep);
         repeat(scheduler, "feature level check", SECOND, levels::step);
         repeat(scheduler, "encryption check", TICK, encryption::step);
@@ -195,10 +194,8 @@ public final class BrokerMaintenance {
         }
     }
 
-    public static void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Task task) {
-        Runnable guarded = new GuardedTask(
-                task, interval, e -> LOG.log(Level.WARNING, "The " + name + " failed and will be retried", e));
-        new AlignedTask(guarded, interval, System::nanoTime).startOn(scheduler);
+    private void repeat(ScheduledExecutorService scheduler, String name, Duration interval, Action action) {
+        shards.tasks().repeat(scheduler, name, interval, action);
     }
 
     private void checkDiskSpace() throws IOException {
@@ -228,12 +225,12 @@ public final class BrokerMaintenance {
     /** Submits commands that expire idle producers and transactors in the shards that this node leads. */
     void expireProducers() {
         Duration expiration = schedule.producerExpiration;
-        expireIdleFor(expiration, BrokerMaintenance::expireProducers);
+        expireIdleFor(expiration, this::expireProducers);
         // Just after an outage, transactors are idle only because their clients could not reach the broker.
         boolean expiresEarly = metadata.needsRoomForTransactors()
                 && expiration.compareTo(TRANSACTOR_IDLE_MIN) > 0
                 && nanoClock.getAsLong() - startNanos >= TRANSACTOR_IDLE_MIN.toNanos();
-        expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, BrokerMaintenance::expireTransactors);
+        expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, this::expireTransactors);
     }
 
     private void expireIdleFor(Duration idle, BiConsumer<Shard, Instant> expiry) {
@@ -248,25 +245,22 @@ public final class BrokerMaintenance {
                 .forEach(shard -> expiry.accept(shard, idleSince));
     }
 
-    private static void expireProducers(Shard shard, Instant idleSince) {
+    private void expireProducers(Shard shard, Instant idleSince) {
         expire(
                 shard,
                 shard.state().producers().idleSince(idleSince),
                 ids -> new ExpireProducersCommand(ids, idleSince));
     }
 
-    private static void expireTransactors(Shard shard, Instant idleSince) {
+    private void expireTransactors(Shard shard, Instant idleSince) {
         long millis = idleSince.toEpochMilli();
         expire(shard, shard.state().transactors().idleSince(millis), ids -> new ExpireTransactorsCommand(ids, millis));
     }
 
-    private static void expire(Shard shard, List<Long> idle, Function<List<Long>, Command<Integer>> command) {
+    private void expire(Shard shard, List<Long> idle, Function<List<Long>, Command<Integer>> command) {
         for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
             List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
-            shard.journal().submit(command.apply(some)).exceptionally(e -> {
-                LOG.log(Level.DEBUG, "Expiry of producers will be retried: {0}", e.toString());
-                return null;
-            });
+            expiryTask.start("shard " + shard.number(), () -> shard.journal().submit(command.apply(some)));
         }
     }
 

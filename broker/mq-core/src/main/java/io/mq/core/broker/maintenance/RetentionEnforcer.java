@@ -2,20 +2,27 @@ package io.mq.core.broker.maintenance;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AdvanceLogStartCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.DeleteSettledCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
+import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.QueueMaintenance;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.queue.RetentionCopies;
 import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.Retention;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -24,6 +31,10 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Enforces retention in the shards that this node leads, by journaling a new start offset for each log. The next
@@ -39,10 +50,32 @@ final class RetentionEnforcer {
      */
     private static final Duration KEPT_LOG_RETENTION = Duration.ofDays(1);
 
+    /** A log in which one rule deletes. */
+    private record Target(Shard shard, Topic topic, PartitionId id, SegmentLog log, DeletionReason reason) {
+
+        Deletion before(long offset) {
+            return Deletion.inTopic(reason, topic, "messages of " + item(true) + ", before offset " + offset);
+        }
+
+        Item item(boolean isCommand) {
+            return new Item(topic.name(), id, reason, isCommand);
+        }
+    }
+
+    /** A check and its command are separate items, so that the success of one does not hide a failure of the other. */
+    private record Item(String topic, PartitionId id, DeletionReason reason, boolean isCommand) {
+        @Override
+        public String toString() {
+            return "topic '" + topic + "', partition " + id.name();
+        }
+    }
+
     private final Shards shards;
     private final BrokerMaintenance.Schedule defaults;
-    private final QueueMaintenance queues;
+    private final RetentionCopies copies;
     private final InstantSource clock;
+    private final BackgroundTask task;
+    private final BackgroundTask holdTask;
 
     /** Accessed only by {@link #reviewHold}. */
     private boolean isHoldLogged;
@@ -51,42 +84,57 @@ final class RetentionEnforcer {
             Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
         this.shards = shards;
         this.defaults = defaults;
-        this.queues = queues;
         this.clock = clock;
+        this.task = shards.tasks().add("retention cannot delete old messages");
+        this.copies = queues.copiesFor(task);
+        this.holdTask = shards.tasks().add("the retention hold cannot end");
     }
 
-    void enforce() {
+    void startOn(ScheduledExecutorService scheduler, DiskSpace diskSpace) {
+        task.repeat(scheduler, defaults.retentionInterval(), this::enforce);
+        holdTask.repeat(scheduler, Duration.ofSeconds(1), this::reviewHold);
+        shards.tasks().repeat(scheduler, "retention on a full disk", Duration.ofSeconds(1), () -> {
+            if (diskSpace.isFull()) {
+                enforce();
+            }
+        });
+    }
+
+    private synchronized void enforce() {
         SettledOffsets settled = new SettledOffsets(shards.state());
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
-                    if (shard.state().retentionHold().covers(topic)) {
-                        continue;
+                    // Ask first, so that no records are copied for a deletion that is on hold.
+                    Deletion any = Deletion.inTopic(DeletionReason.RETENTION, topic, "messages");
+                    if (shards.deletions().findHold(any).isEmpty()) {
+                        topic.logs()
+                                .forEach(id -> shard.state()
+                                        .logs()
+                                        .find(id)
+                                        .ifPresent(log -> enforce(shard, topic, id, log, settled)));
                     }
-                    topic.logs()
-                            .forEach(id -> shard.state().logs().find(id).ifPresent(log -> {
-                                enforce(shard, topic, id, log);
-                                deleteSettled(shard, id, log, settled.of(topic, id, log));
-                            }));
                 }
             }
         }
     }
 
     /**
-     * Ends the {@link RetentionHold} if retention would delete no messages, and otherwise logs a warning once. The
+     * Ends the {@link RetentionHold} if no rule would delete messages, and otherwise logs a warning once. The
      * restore command cannot decide this, because it knows neither when the node will start nor its default retention.
      */
-    void reviewHold() {
+    private void reviewHold() {
         List<Shard> held = new RetentionHold(shards).heldShards();
+        SettledOffsets settled = new SettledOffsets(shards.state());
         Optional<Topic> expiring = held.stream()
-                .flatMap(
-                        shard -> shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic)))
+                .flatMap(shard ->
+                        shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic, settled)))
                 .findFirst();
         if (expiring.isEmpty()) {
-            // After a failure, the next review tries again.
-            var unused = RetentionHold.end(
-                    held.stream().filter(shard -> shard.leadership().isLeading()));
+            holdTask.start(
+                    "the shards that this node leads",
+                    () -> RetentionHold.end(
+                            held.stream().filter(shard -> shard.leadership().isLeading())));
         } else if (!isHoldLogged) {
             isHoldLogged = true;
             LOG.log(
@@ -101,15 +149,41 @@ final class RetentionEnforcer {
         }
     }
 
-    private boolean isSavedByHold(Shard shard, Topic topic) {
+    /**
+     * Side logs do not prolong the hold. Their unneeded records have been delivered, or set aside by the recovery, and
+     * no operation could read them.
+     */
+    private boolean isSavedByHold(Shard shard, Topic topic, SettledOffsets settled) {
         return shard.state().retentionHold().covers(topic)
                 && topic.logs()
                         .filter(id -> !id.isSide())
                         .anyMatch(id -> shard.state()
                                 .logs()
                                 .find(id)
-                                .filter(log -> mayExpire(topic, id, log))
+                                .filter(log -> log.start() < log.end())
+                                .filter(log -> mayExpire(topic, id, log)
+                                        || settled.of(topic, id, log) > log.start()
+                                        || mayBeSettledEarly(topic)
+                                        || isTemporary(topic))
                                 .isPresent());
+    }
+
+    /** The remaining groups would settle messages that a lost group has not received. */
+    private boolean mayBeSettledEarly(Topic topic) {
+        return topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)
+                && shards.all().stream()
+                        .anyMatch(shard -> shard.state().retentionHold().mayLackGroups());
+    }
+
+    /** A temporary destination is deleted when its restored connection record expires. */
+    private boolean isTemporary(Topic topic) {
+        String name = Names.originOfDeadLetters(topic.name()).orElse(topic.name());
+        return shards.catalog()
+                .state()
+                .connections()
+                .findAny(name)
+                .filter(claim -> claim.kind().hasTopic())
+                .isPresent();
     }
 
     private boolean mayExpire(Topic topic, PartitionId id, SegmentLog log) {
@@ -121,36 +195,36 @@ final class RetentionEnforcer {
         }
     }
 
-    private void enforce(Shard shard, Topic topic, PartitionId id, SegmentLog log) {
-        try {
-            long newStart = id.isSide() ? startOfSide(shard, id, log) : startOfPartition(topic, id, log);
-            if (newStart > log.start()) {
-                release(shard, id, log, newStart);
-            }
-        } catch (IOException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "Retention of topic ''{0}'', partition {1}, will be retried: {2}",
-                    topic.name(),
-                    id.name(),
-                    e);
-        }
-    }
-
-    private void deleteSettled(Shard shard, PartitionId id, SegmentLog log, long settled) {
-        if (settled <= log.start()) {
+    private void enforce(Shard shard, Topic topic, PartitionId id, SegmentLog log, SettledOffsets settled) {
+        Target unneeded = new Target(shard, topic, id, log, DeletionReason.SETTLED);
+        if (id.isSide()) {
+            task.attempt(unneeded.item(false), () -> release(unneeded, startOfSide(shard, id, log)));
             return;
         }
-        List<Backlog> users = shard.state().backlogs().using(id);
+        Target old = new Target(shard, topic, id, log, DeletionReason.RETENTION);
+        task.attempt(old.item(false), () -> release(old, startOfPartition(topic, id, log)));
+        task.attempt(unneeded.item(false), () -> deleteSettled(unneeded, settled.of(topic, id, log)));
+    }
+
+    private void deleteSettled(Target target, long settled) {
+        PartitionId id = target.id;
+        if (settled <= target.log.start()) {
+            return;
+        }
+        List<Backlog> users = target.shard.state().backlogs().using(id);
         if (users.stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
-            submit(shard, id, new DeleteSettledCommand(id, settled));
+            submit(target, settled, new DeleteSettledCommand(id, settled), start -> start);
             // A record that is still needed, such as an edited dead message's original, must not keep all later ones.
-            queues.copyBeforeRetention(id, settled, users, () -> {});
+            copies.copyBeforeRetention(id, settled, users, () -> {});
         }
     }
 
-    private void release(Shard shard, PartitionId id, SegmentLog log, long newStart) {
-        List<Backlog> users = shard.state().backlogs().using(id);
+    private void release(Target target, long newStart) {
+        PartitionId id = target.id;
+        if (newStart <= target.log.start()) {
+            return;
+        }
+        List<Backlog> users = target.shard.state().backlogs().using(id);
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
@@ -158,11 +232,11 @@ final class RetentionEnforcer {
         // after the needed messages have been copied to a side log. If newStart were requested right away, the log
         // would still stop at the first needed message, but the groups would already drop all their ready messages
         // below newStart.
-        long free = Math.min(newStart, shard.state().logs().firstNeeded(id));
-        if (free > log.start()) {
-            advance(shard, id, free);
+        long free = Math.min(newStart, target.shard.state().logs().firstNeeded(id));
+        if (free > target.log.start()) {
+            advance(target, free);
         }
-        queues.copyBeforeRetention(id, newStart, users, () -> advance(shard, id, newStart));
+        copies.copyBeforeRetention(id, newStart, users, () -> advance(target, newStart));
     }
 
     /** Returns whether a running redrive may still need to read dead letters from this log. */
@@ -178,7 +252,7 @@ final class RetentionEnforcer {
                 config.retention().orElse(defaults.retention()),
                 config.retentionBytes().orElse(defaults.retentionBytes()),
                 clock.instant());
-        return newStart > log.start() && config.lifetime().keepUnsettled().orElse(false)
+        return newStart > log.start() && config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
                 ? Math.min(newStart, firstUnsettled(topic, id))
                 : newStart;
     }
@@ -215,17 +289,23 @@ final class RetentionEnforcer {
                 : unneeded;
     }
 
-    private static void advance(Shard shard, PartitionId id, long newStart) {
-        submit(shard, id, new AdvanceLogStartCommand(id, newStart));
+    private void advance(Target target, long newStart) {
+        submit(
+                target,
+                newStart,
+                new AdvanceLogStartCommand(target.id, newStart),
+                AdvanceLogStartCommand.Advanced::logStart);
     }
 
-    private static void submit(Shard shard, PartitionId id, Command<?> command) {
-        var unused = shard.journal()
-                .submit(command)
-                .thenRun(shard.data().checkpointer()::requestCheckpoint)
-                .exceptionally(e -> {
-                    LOG.log(Level.DEBUG, "Retention of {0} will be retried: {1}", id, e);
-                    return null;
+    private <R> void submit(Target target, long before, Command<R> command, ToLongFunction<R> newStart) {
+        long oldStart = target.log.start();
+        Supplier<CompletableFuture<Optional<Deletion>>> deletion =
+                () -> target.shard.journal().submit(command).thenApply(result -> {
+                    target.shard.data().checkpointer().requestCheckpoint();
+                    return Optional.of(newStart.applyAsLong(result))
+                            .filter(start -> start > oldStart)
+                            .map(target::before);
                 });
+        task.start(target.item(true), () -> shards.deletions().trySubmitPartial(target.before(before), deletion));
     }
 }

@@ -2,21 +2,21 @@ package io.mq.core.broker.maintenance;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.ResumeRetentionCommand;
+import io.mq.core.command.store.ResumeRetentionCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Reports and ends the retention hold, which keeps retention from deleting restored or recovered messages.
+ * Reports and ends the retention hold, which keeps all automatic rules from deleting restored or recovered messages.
  *
  * <p>Thread-safe and non-blocking.
  */
 public record RetentionHold(Shards shards) {
 
     static final String WARNING =
-            "Retention is on hold for the restored or recovered topics, so they grow without limit; raise the retention of those whose old messages you need, then run 'mq cluster resume-retention'";
+            "Retention is on hold for the restored or recovered topics, so they grow without limit; raise the retention of those whose old messages you need, create any missing groups, then run 'mq cluster resume-retention'";
 
     /** Returns a warning for the operator while any shard is on hold. */
     public Optional<String> warning() {

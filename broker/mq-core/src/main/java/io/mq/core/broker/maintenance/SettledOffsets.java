@@ -1,10 +1,11 @@
 package io.mq.core.broker.maintenance;
 
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.GroupOffset;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.SegmentLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,12 +27,12 @@ final class SettledOffsets {
 
     /** Returns the offset before which the partition's messages may be deleted. */
     long of(Topic topic, PartitionId partition, SegmentLog log) {
-        Lifetime lifetime = topic.config().lifetime();
-        if (partition.isSide() || !lifetime.deleteSettled().orElse(false)) {
+        TopicConfig config = topic.config();
+        if (partition.isSide() || !config.get(TopicSetting.DELETE_SETTLED).orElse(false)) {
             return 0;
         }
         List<String> groups = groupsOf(topic);
-        if (lifetime.keepUnsettled().orElse(false)
+        if (config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
                 && groups.stream().noneMatch(group -> state.settings(group).isQueue())) {
             return 0;
         }

@@ -7,12 +7,12 @@ import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AppendCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.ScheduleCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionResult;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
@@ -81,6 +81,10 @@ public final class Appender {
                     "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
         }
         diskSpace.requireSpace();
+    }
+
+    public boolean isDiskFull() {
+        return diskSpace.isFull();
     }
 
     /**
@@ -176,7 +180,11 @@ public final class Appender {
      * @throws BrokerException {@link Reason#DISK_FULL} if the reserved space is also exhausted
      */
     public RecordBatch storableInReserve(Topic topic, PartitionId log, RecordBatch batch) {
-        diskSpace.requireReserve(batch.sizeInBytes());
+        if (log.equals(log.main().side(SideLogKind.KEPT))) {
+            diskSpace.requireReserve(batch.sizeInBytes());
+        } else {
+            diskSpace.requireReserveToMove(batch.sizeInBytes());
+        }
         return storable(topic, log, batch);
     }
 

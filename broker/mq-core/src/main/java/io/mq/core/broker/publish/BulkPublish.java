@@ -10,7 +10,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.state.topic.Catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

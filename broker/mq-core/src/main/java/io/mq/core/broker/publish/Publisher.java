@@ -15,7 +15,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.Catalog;
+import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.mq.core.broker.publish;
 
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.UnscheduleCommand;
+import io.mq.core.command.queue.UnscheduleCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -18,6 +18,13 @@ record ScheduleCanceller(Shards shards, Topic topic) {
 
     /** Returns how many of the messages were still scheduled, and are now cancelled. */
     CompletableFuture<Integer> cancel(List<Place> messages) {
+        String what = "up to %d scheduled messages of topic '%s'".formatted(messages.size(), topic.name());
+        return messages.isEmpty()
+                ? CompletableFuture.completedFuture(0)
+                : shards.deletions().submitRequested(what, () -> cancelByPartition(messages));
+    }
+
+    private CompletableFuture<Integer> cancelByPartition(List<Place> messages) {
         return messages.stream()
                 .collect(Collectors.groupingBy(place -> place.log().main()))
                 .entrySet()

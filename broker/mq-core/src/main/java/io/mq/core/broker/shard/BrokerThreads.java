@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param sampler samples the statistics for the overview
  * @param search searches topics and queues, so that this does not delay consumers
  * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
+ * @param repair repairs damaged segments; it may wait for the object store, so a shutdown does not wait for it
  * @param fsyncs fsyncs partitions in parallel for a checkpoint; it has threads only under a heavy load
  * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
@@ -33,6 +34,7 @@ public record BrokerThreads(
         ScheduledExecutorService sampler,
         ExecutorService search,
         ScheduledExecutorService tail,
+        ScheduledExecutorService repair,
         ExecutorService fsyncs,
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
@@ -67,6 +69,7 @@ public record BrokerThreads(
                 Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
                 new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
+                Executors.newSingleThreadScheduledExecutor(named("mq-repair")),
                 fsyncs,
                 Executors.newSingleThreadExecutor(named("mq-journal-files")),
                 named("mq-journal"));
@@ -86,6 +89,7 @@ public record BrokerThreads(
      * repeated.
      */
     public void stopMaintenance() {
+        repair.shutdown();
         stop(maintenance);
         stop(sampler);
         stop(search);

@@ -1,11 +1,10 @@
 package io.mq.core.broker.shard;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.CommandCodec;
-import io.mq.core.command.LeaseCommand;
+import io.mq.core.command.CommandTraits;
 import io.mq.core.command.LogPosition;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.SettleCommand;
+import io.mq.core.command.codec.CommandCodec;
+import io.mq.core.command.transaction.PrepareCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.journal.Journal;
 import io.mq.core.memory.MemoryAccount;
@@ -54,8 +53,7 @@ public record BudgetedJournal(
     private <R> CompletableFuture<R> submitWithinBudget(Command<R> command) {
         int size = CommandCodec.sizeOf(command);
         long bytes = (long) size + OVERHEAD_BYTES;
-        boolean mayUseReserve =
-                bytes <= SMALL_BYTES || command instanceof LeaseCommand || command instanceof SettleCommand;
+        boolean mayUseReserve = bytes <= SMALL_BYTES || command.traits().reserve() == CommandTraits.Reserve.ALWAYS;
         if (!memory.tryAcquire(bytes, mayUseReserve ? memory.limit() : memory.limit() / 16 * 15)) {
             return CompletableFuture.failedFuture(memory.refusal());
         }

@@ -8,7 +8,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -25,6 +24,9 @@ public final class DiskSpace {
      * The disk space that the checkpoint database needs to save one checkpoint, including the database's own log files.
      */
     private static final long CHECKPOINT_BYTES = 32 << 20;
+
+    /** The space for retention's copies: enough to write a segment of the default size to the journal and a log. */
+    private static final long RETENTION_BYTES = 128 << 20;
 
     private final DataDirectory directory;
     private final long freeBytesMin;
@@ -51,17 +53,6 @@ public final class DiskSpace {
         this.directory = directory;
         this.freeBytesMin = freeBytesMin;
         this.isStorageStalled = isStorageStalled;
-    }
-
-    /** Returns a warning if publishers may use up the space that a restart needs, unless the minimum is turned off. */
-    public static Optional<String> checkMinimum(long freeBytesMin, int journalFileBytes) {
-        long restartBytes = journalFileBytes + CHECKPOINT_BYTES;
-        if (freeBytesMin == 0 || freeBytesMin >= restartBytes) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "mq.storage.free-bytes-min leaves no space for a new journal file and a checkpoint, so the node may not restart on a full disk; raise it to at least %d"
-                        .formatted(restartBytes));
     }
 
     /** Measures the free disk space. Must be called several times per second. */
@@ -120,7 +111,21 @@ public final class DiskSpace {
      *     that deletes the old files
      */
     public void requireReserve(int bytes) {
-        long left = usableBytes - pendingBytes() - (long) COPIES * bytes;
+        requireReserve(bytes, 0);
+    }
+
+    /**
+     * Checks the disk space for due messages and dead letters, whose originals can be deleted only after this write.
+     * They leave part of the reserve to retention, which may have to free their space in turn.
+     */
+    public void requireReserveToMove(int bytes) {
+        if (isFull()) {
+            requireReserve(bytes, Math.min(RETENTION_BYTES, freeBytesMin / 4));
+        }
+    }
+
+    private void requireReserve(int bytes, long sparedBytes) {
+        long left = usableBytes - pendingBytes() - (long) COPIES * bytes - sparedBytes;
         if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
             throw full();
         }
@@ -136,10 +141,14 @@ public final class DiskSpace {
                 ? ". mq needs up to %d MiB free to delete its own files, so if deleting a topic frees nothing, remove other programs' files or enlarge the disk"
                         .formatted(CHECKPOINT_BYTES >> 20)
                 : "";
+        // A write can hit a full disk before the next measurement does.
+        String cause = isStorageStalled.getAsBoolean() && !isLow
+                ? "the broker's disk has refused a write because it is full"
+                : "the broker's disk has %d bytes free, but needs %d (mq.storage.free-bytes-min) plus %d for writes in progress"
+                        .formatted(usableBytes, freeBytesMin, pendingBytes());
         return BrokerException.of(
                         Reason.DISK_FULL,
-                        "the broker's disk has %d bytes free, but needs %d (mq.storage.free-bytes-min) plus %d for writes in progress; shorten retention, delete topics, or add space%s"
-                                .formatted(usableBytes, freeBytesMin, pendingBytes(), caveat),
+                        cause + "; shorten retention, delete topics, or add space" + caveat,
                         Map.of("usable_bytes", Long.toString(usableBytes)))
                 .retryAfter(RETRY);
     }

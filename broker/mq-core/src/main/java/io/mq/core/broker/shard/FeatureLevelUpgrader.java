@@ -2,6 +2,7 @@ package io.mq.core.broker.shard;
 
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -21,6 +22,7 @@ public final class FeatureLevelUpgrader {
     private static final Logger LOG = System.getLogger(FeatureLevelUpgrader.class.getName());
 
     private final Shards shards;
+    private final BackgroundTask task;
     private final IntPredicate isSupportedByAll;
     private final Duration delay;
     private final int requiredLevel;
@@ -40,6 +42,7 @@ public final class FeatureLevelUpgrader {
     public FeatureLevelUpgrader(
             Shards shards, IntPredicate isSupportedByAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
         this.shards = shards;
+        this.task = shards.tasks().add("the feature level cannot be raised");
         this.isSupportedByAll = isSupportedByAll;
         this.delay = delay;
         this.requiredLevel = requiredLevel;
@@ -65,11 +68,7 @@ public final class FeatureLevelUpgrader {
                     || !shard.hasLevel(requiredLevel)
                     || shards.catalog().state().isNew()
                     || shards.catalog().hasLevel(FeatureLevels.NEWEST)) {
-                supportedSince.remove(shard.number());
-                var unused = raise(shard).exceptionally(e -> {
-                    LOG.log(Level.DEBUG, "Raising the feature level failed and will be retried: {0}", e.toString());
-                    return null;
-                });
+                task.start("shard " + shard.number(), () -> raise(shard));
             }
         }
     }

@@ -58,9 +58,13 @@ public record Limits(
     }
 
     public static BrokerException reached(String what, long max, String key) {
+        return reached(what, max, key, "delete some");
+    }
+
+    public static BrokerException reached(String what, long max, String key, String remedy) {
         return BrokerException.of(
                 Reason.LIMIT_REACHED,
-                "%s would exceed the limit of %d; delete some or raise %s".formatted(what, max, key),
+                "%s would exceed the limit of %d; %s or raise %s".formatted(what, max, remedy, key),
                 Map.of("limit", key, "max", Long.toString(max)));
     }
 }

@@ -1,23 +1,10 @@
 package io.mq.core.broker.shard;
 
 import io.mq.core.access.AccessEntry;
-import io.mq.core.command.AbortCommand;
-import io.mq.core.command.AddTieredSegmentCommand;
-import io.mq.core.command.AlterTopicCommand;
-import io.mq.core.command.AppendCommand;
+import io.mq.core.access.AccessPolicy;
 import io.mq.core.command.Command;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.ConfigureGroupCommand;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.OpenConnectionCommand;
-import io.mq.core.command.OpenProducerCommand;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.PutAccessEntryCommand;
-import io.mq.core.command.PutClaimCommand;
-import io.mq.core.command.SeekCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.command.TransactionParts;
+import io.mq.core.command.MetadataBudget;
+import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -25,13 +12,14 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.ConnectionRecords;
-import io.mq.core.state.GroupOffsets;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.group.GroupOffsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Limits the heap used by metadata: topics, groups, offsets, producers, access entries and tiered segments. The
@@ -135,34 +123,15 @@ public final class MetadataMemory {
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the metadata budget is exhausted
      */
     long admit(ShardState shard, Command<?> command) {
-        long producerBytes = producerGrowth(shard, command);
-        if (producerBytes > 0) {
-            // Reject new producer state before the metadata budget is completely full, because an operator cannot
-            // delete producers to free memory.
-            return acquire(producerBytes, softLimit(), "reuse producers, lower mq.producers.expiration");
-        }
-        Optional<String> transactorOwner = ownerOfNewTransactor(shard, command);
-        if (transactorOwner.isPresent()) {
-            return admitTransactor(shard, command, transactorOwner.get());
-        }
-        if (command instanceof OpenConnectionCommand open && !open.isResume()) {
-            return admitClaim(shard, open.user(), open.user());
-        }
-        if (command instanceof PutClaimCommand put && put.claim().isHeld()) {
-            return admitClaim(
-                    shard, shard.connections().userOf(put.claim()), put.claim().name());
-        }
-        if (command instanceof AddTieredSegmentCommand) {
-            return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
-        }
-        if (command instanceof PutAccessEntryCommand put) {
-            long bytes = put.heapGrowth(shard.access().policy());
-            // Reject new tokens before the metadata budget is completely full. Otherwise any user could fill the budget
-            // with tokens, and keep administrators from adding access rules.
-            long limit = put.entry().key().type() == AccessEntry.Type.TOKEN ? softLimit() : account.limit();
-            return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
-        }
-        long bytes = growth(shard, command);
+        return command.traits().metadataCost().reserveIn(new ShardBudget(shard));
+    }
+
+    /** Refuses new producer state before the budget is full, because an operator cannot delete producers. */
+    private long admitProducerState(long bytes) {
+        return acquire(bytes, softLimit(), "reuse producers, lower mq.producers.expiration");
+    }
+
+    private long admitTopicOrGroupState(long bytes) {
         return bytes <= 0 ? 0 : acquire(bytes, account.limit(), "delete unused topics or groups, use fewer partitions");
     }
 
@@ -180,10 +149,8 @@ public final class MetadataMemory {
     }
 
     /** Transactors get about half of the share, so that they cannot lock out connections, producers and groups. */
-    private long admitTransactor(ShardState shard, Command<?> command, String user) {
+    private long admitTransactor(String user, long offsetBytes, long extra) {
         String advice = "reuse clients, wait up to an hour for idle transactors to expire";
-        // Leave room for aborts, with which the refused clients resolve their lost responses.
-        long extra = command instanceof AbortCommand ? account.limit() / 16 : 0;
         long limit = account.limit() / 2 + extra;
         long owned = shards.stream()
                 .mapToLong(each -> each.transactors().countOf(user))
@@ -192,7 +159,7 @@ public final class MetadataMemory {
         if (transactorBytes() >= limit) {
             throw account.refusal(Reason.LIMIT_REACHED, advice);
         }
-        return acquire(TRANSACTOR_BYTES + growth(shard, command), softLimit() + extra, advice);
+        return acquire(TRANSACTOR_BYTES + offsetBytes, softLimit() + extra, advice);
     }
 
     void commandCompleted(long bytes, boolean isStored) {
@@ -214,90 +181,6 @@ public final class MetadataMemory {
         throw account.refusal(Reason.LIMIT_REACHED, advice);
     }
 
-    private static long producerGrowth(ShardState shard, Command<?> command) {
-        if (command instanceof AppendCommand append) {
-            long producer = append.batch().producerId();
-            return producer == 0 || shard.producers().hasSequences(producer, append.partition())
-                    ? 0
-                    : PRODUCER_PARTITION_BYTES;
-        }
-        return command instanceof OpenProducerCommand open
-                        && shard.producers().find(open.producerId()).isEmpty()
-                ? PRODUCER_BYTES
-                : 0;
-    }
-
-    private Optional<String> ownerOfNewTransactor(ShardState shard, Command<?> command) {
-        if (command instanceof TransactCommand transact) {
-            return ownerOfNewTransactor(shard, transact.header());
-        }
-        if (command instanceof PrepareCommand prepare) {
-            return ownerOfNewTransactor(shard, prepare.header());
-        }
-        // An abort for a prepared transaction is always admitted, because a participant needs it to free its messages.
-        return command instanceof AbortCommand abort
-                        && shard.transactors().find(abort.transactor()).isEmpty()
-                        && shards.stream()
-                                .flatMap(each -> each.transactions().all().stream())
-                                .noneMatch(row -> row.header().transactor() == abort.transactor())
-                ? Optional.of(abort.owner())
-                : Optional.empty();
-    }
-
-    /** A participant checks for its coordinator. Once it has prepared, even a refusal there stores the transactor. */
-    private Optional<String> ownerOfNewTransactor(ShardState shard, TransactionHeader header) {
-        ShardState coordinator = header.coordinator().map(shards::get).orElse(shard);
-        boolean isNew = header.transactor() != TransactionHeader.NO_TRANSACTOR
-                && coordinator.transactors().find(header.transactor()).isEmpty();
-        return isNew ? Optional.of(header.owner()) : Optional.empty();
-    }
-
-    private static long offsetGrowth(ShardState shard, TransactionParts parts) {
-        return parts.offsets().stream()
-                .mapToLong(part -> Math.max(0, offsetGrowth(shard, part.group(), part.partition(), part.metadata())))
-                .sum();
-    }
-
-    private long growth(ShardState shard, Command<?> command) {
-        if (command instanceof TransactCommand transact) {
-            return offsetGrowth(shard, transact.parts());
-        }
-        if (command instanceof PrepareCommand prepare) {
-            return offsetGrowth(shard, prepare.parts());
-        }
-        if (command instanceof CommitOffsetCommand commit) {
-            return offsetGrowth(shard, commit.group(), commit.partition(), commit.metadata());
-        }
-        if (command instanceof SeekCommand seek) {
-            return seek.targets().stream()
-                    .mapToLong(target -> offsetGrowth(shard, seek.group(), target.partition(), ""))
-                    .sum();
-        }
-        if (command instanceof ConfigureGroupCommand group) {
-            return bytes(group.settings())
-                    - group.expected().map(MetadataMemory::bytes).orElse(0L);
-        }
-        if (command instanceof CreateTopicCommand create
-                && state.topic(create.name()).isEmpty()) {
-            return TOPIC_BYTES + (long) create.partitions() * PARTITION_BYTES;
-        }
-        if (command instanceof AlterTopicCommand alter) {
-            return state.topic(alter.topicId())
-                    .filter(topic -> alter.partitions() > topic.partitions())
-                    .map(topic -> (alter.partitions() - topic.partitions()) * bytesOfNewPartition(topic))
-                    .orElse(0L);
-        }
-        return 0;
-    }
-
-    private static long offsetGrowth(ShardState shard, String group, PartitionId partition, String metadata) {
-        return GroupOffsets.heapBytes(group, metadata)
-                - shard.offsets()
-                        .find(group, partition)
-                        .map(present -> GroupOffsets.heapBytes(group, present.metadata()))
-                        .orElse(0L);
-    }
-
     /** Returns the memory needed for a new partition, including an offset for every group that reads the topic. */
     private long bytesOfNewPartition(Topic topic) {
         return PARTITION_BYTES
@@ -309,5 +192,106 @@ public final class MetadataMemory {
 
     private static long bytes(GroupSettings settings) {
         return GROUP_SETTINGS_BYTES + (long) settings.filter().length() * FILTER_CHAR_BYTES;
+    }
+
+    private final class ShardBudget implements MetadataBudget {
+
+        private final ShardState shard;
+
+        ShardBudget(ShardState shard) {
+            this.shard = shard;
+        }
+
+        @Override
+        public long reserveTopic(String name, int partitions) {
+            return state.topic(name).isPresent()
+                    ? 0
+                    : admitTopicOrGroupState(TOPIC_BYTES + (long) partitions * PARTITION_BYTES);
+        }
+
+        @Override
+        public long reservePartitions(int topicId, int partitions) {
+            return admitTopicOrGroupState(state.topic(topicId)
+                    .filter(topic -> partitions > topic.partitions())
+                    .map(topic -> (partitions - topic.partitions()) * bytesOfNewPartition(topic))
+                    .orElse(0L));
+        }
+
+        @Override
+        public long reserveProducer(long producerId) {
+            return shard.producers().find(producerId).isPresent() ? 0 : admitProducerState(PRODUCER_BYTES);
+        }
+
+        @Override
+        public long reserveSequences(long producerId, PartitionId partition) {
+            return producerId == 0 || shard.producers().hasSequences(producerId, partition)
+                    ? 0
+                    : admitProducerState(PRODUCER_PARTITION_BYTES);
+        }
+
+        @Override
+        public long reserveGroupSettings(Optional<GroupSettings> before, GroupSettings after) {
+            return admitTopicOrGroupState(
+                    bytes(after) - before.map(MetadataMemory::bytes).orElse(0L));
+        }
+
+        @Override
+        public long offsetGrowth(String group, PartitionId partition, String metadata) {
+            return GroupOffsets.heapBytes(group, metadata)
+                    - shard.offsets()
+                            .find(group, partition)
+                            .map(present -> GroupOffsets.heapBytes(group, present.metadata()))
+                            .orElse(0L);
+        }
+
+        @Override
+        public long reserveOffsets(long bytes) {
+            return admitTopicOrGroupState(bytes);
+        }
+
+        @Override
+        public long reserveTransaction(long transactor, String owner, Optional<Integer> coordinator, long offsetBytes) {
+            // A participant checks for its coordinator. Once it has prepared, even a refusal there stores the
+            // transactor.
+            ShardState deciding = coordinator.map(shards::get).orElse(shard);
+            boolean isNew = transactor != TransactionHeader.NO_TRANSACTOR
+                    && deciding.transactors().find(transactor).isEmpty();
+            return isNew ? admitTransactor(owner, offsetBytes, 0) : reserveOffsets(offsetBytes);
+        }
+
+        @Override
+        public long reserveAbort(long transactor, String owner) {
+            // An abort for a prepared transaction is always admitted: a participant needs it to free its messages.
+            boolean isNew = shard.transactors().find(transactor).isEmpty()
+                    && shards.stream()
+                            .flatMap(each -> each.transactions().all().stream())
+                            .noneMatch(row -> row.header().transactor() == transactor);
+            // Aborts get extra memory, because refused clients resolve their lost responses with them.
+            return isNew ? admitTransactor(owner, 0, account.limit() / 16) : 0;
+        }
+
+        @Override
+        public long reserveConnection(String user) {
+            return admitClaim(shard, user, user);
+        }
+
+        @Override
+        public long reserveClaim(Claim claim) {
+            return admitClaim(shard, shard.connections().userOf(claim), claim.name());
+        }
+
+        @Override
+        public long reserveAccessEntry(AccessEntry.Type type, ToLongFunction<AccessPolicy> growth) {
+            long bytes = growth.applyAsLong(shard.access().policy());
+            // Reject new tokens before the metadata budget is completely full. Otherwise any user could fill the budget
+            // with tokens, and keep administrators from adding access rules.
+            long limit = type == AccessEntry.Type.TOKEN ? softLimit() : account.limit();
+            return bytes <= 0 ? 0 : acquire(bytes, limit, "delete unused users, tokens, rules, topics or groups");
+        }
+
+        @Override
+        public long reserveTieredSegment() {
+            return acquire(TIERED_SEGMENT_BYTES, softLimit(), "shorten the retention of tiered topics");
+        }
     }
 }

@@ -4,18 +4,15 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.Command;
-import io.mq.core.command.LeaseCommand;
 import io.mq.core.command.LogPosition;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.SettleCommand;
+import io.mq.core.command.QueueCosts;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.memory.MemoryLimits;
-import io.mq.core.state.Backlogs;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.TransactionRow;
-import io.mq.core.state.Transactions;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.transaction.Transactions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -44,6 +41,18 @@ public final class RecoveryMemory {
      * consumers after it has loaded the queue state.
      */
     private static final long WORKING_BYTES = 64 * MIB;
+
+    private static final QueueCosts COSTS = new QueueCosts() {
+        @Override
+        public long ofMessages(int count) {
+            return (long) count * Footprint.MESSAGE_BYTES_MAX;
+        }
+
+        @Override
+        public long ofReason(String reason) {
+            return reason.isEmpty() ? 0 : bytesOf(Footprint.ofReason(reason));
+        }
+    };
 
     private final long heapBytes;
     private final long allowedBytes;
@@ -106,18 +115,7 @@ public final class RecoveryMemory {
     }
 
     private static long growthMax(Command<?> command) {
-        if (command instanceof PrepareCommand prepare) {
-            return TransactionRow.heapBytes(prepare.header(), prepare.parts());
-        }
-        if (command instanceof LeaseCommand lease) {
-            return (long) lease.admission().arrivals().size() * Footprint.MESSAGE_BYTES_MAX;
-        }
-        return command instanceof SettleCommand settle
-                ? settle.settlements().stream()
-                        .filter(settlement -> !settlement.reason().isEmpty())
-                        .mapToLong(settlement -> bytesOf(Footprint.ofReason(settlement.reason())))
-                        .sum()
-                : 0;
+        return command.traits().queueGrowth().bytesMax(COSTS);
     }
 
     private StartupException tooSmall(long stateBytes) {

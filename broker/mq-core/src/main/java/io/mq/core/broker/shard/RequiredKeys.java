@@ -1,12 +1,10 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.AddTopicKeyCommand;
 import io.mq.core.command.Command;
-import io.mq.core.command.UseMasterKeyCommand;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.TopicKeys;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.table.StateImage;
 
 /** Checks that the node has the master keys for all its stored data, before recovery modifies any file. */
 public record RequiredKeys(Keyring keyring) {
@@ -19,10 +17,6 @@ public record RequiredKeys(Keyring keyring) {
 
     /** @throws StartupException if the journaled command needs a master key that this node lacks */
     void check(Command<?> command) {
-        if (command instanceof UseMasterKeyCommand use) {
-            keyring.require(use.masterKeyId());
-        } else if (command instanceof AddTopicKeyCommand add) {
-            keyring.require(add.key().masterKeyId());
-        }
+        command.traits().masterKeyId().ifPresent(keyring::require);
     }
 }

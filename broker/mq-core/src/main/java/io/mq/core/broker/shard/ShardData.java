@@ -2,7 +2,7 @@ package io.mq.core.broker.shard;
 
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
-import io.mq.core.checkpoint.IncomingSnapshot;
+import io.mq.core.checkpoint.IncomingRaftSnapshot;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.encryption.Keyring;
@@ -15,8 +15,10 @@ import io.mq.core.journal.Journal;
 import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.StateImage;
-import io.mq.core.state.StateListener;
+import io.mq.core.state.log.SegmentName;
+import io.mq.core.state.part.StateListener;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.DamagedSegments;
 import io.mq.core.storage.LogStorage;
 import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -127,7 +130,7 @@ public final class ShardData implements Closeable {
             Function<ShardState, StateListener> listenerOf)
             throws IOException {
         long startNanos = platform.nanoClock().getAsLong();
-        IncomingSnapshot.finish(directory, store);
+        IncomingRaftSnapshot.finish(directory, store);
         memory.requireHeapFor(store);
         StateImage image = store.load();
         RequiredKeys keys = new RequiredKeys(platform.keyring());
@@ -167,7 +170,7 @@ public final class ShardData implements Closeable {
     private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
         return new StartupException(
                 StartupFailure.DISK_FULL,
-                "the disk of %s is too full for recovery, which needs space for a new journal file (mq.journal.file-bytes, 64 MiB by default), a checkpoint and the messages that it replays; free some space and start again"
+                "the disk of %s is too full for recovery, which needs space for a checkpoint and the messages that it replays; free some space and start again"
                         .formatted(directory.root()),
                 cause);
     }
@@ -182,6 +185,20 @@ public final class ShardData implements Closeable {
 
     public Checkpointer checkpointer() {
         return checkpointer;
+    }
+
+    /** Has the segment verified and repaired that a piece of a snapshot names. Ignores any other piece. */
+    public void reportDamage(String piece, String finding) {
+        Path file = Path.of(piece);
+        SegmentName.parse(file, state.catalog()::find)
+                .ifPresent(name -> state.logs()
+                        .find(name.log())
+                        .ifPresent(log ->
+                                log.damage().report(name.baseOffset(), new CorruptFileException(file, 0, finding))));
+    }
+
+    public DamagedSegments damagedSegments() {
+        return storage.damaged();
     }
 
     public RecoverySummary recovery() {
@@ -211,7 +228,7 @@ public final class ShardData implements Closeable {
      *
      * @return the log position that the shard's state has reached afterwards
      */
-    public LogPosition install(IncomingSnapshot snapshot, RaftLog.Replica replica) throws IOException {
+    public LogPosition install(IncomingRaftSnapshot snapshot, RaftLog.Replica replica) throws IOException {
         return checkpointer.install(snapshot, journal, replica);
     }
 
@@ -221,6 +238,7 @@ public final class ShardData implements Closeable {
      */
     @Override
     public void close() throws IOException {
+        storage.damaged().close();
         journal.close();
         store.close();
         storage.files().close();

@@ -2,14 +2,17 @@ package io.mq.core.broker.shard;
 
 import io.mq.batch.Partitioner;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.deletion.Deletions;
 import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
+import io.mq.core.task.BackgroundTasks;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * All shards of a node, with a combined view of their state. A node that is not in a cluster has one shard.
@@ -21,6 +24,8 @@ public final class Shards {
     private final List<Shard> all;
     private final StateView state;
     private final boolean isReplicated;
+    private final Deletions deletions;
+    private final BackgroundTasks tasks;
 
     /**
      * Caches the result of {@code distributesCoordinators()} once it is true. The result depends on the shards' feature
@@ -28,11 +33,33 @@ public final class Shards {
      */
     private volatile boolean distributesCoordinators;
 
-    /** @param isReplicated whether the shards are replicated to other nodes */
     public Shards(List<Shard> all, boolean isReplicated) {
+        this(all, isReplicated, System::nanoTime);
+    }
+
+    /** @param isReplicated whether the shards are replicated to other nodes */
+    public Shards(List<Shard> all, boolean isReplicated, LongSupplier nanoClock) {
         this.all = List.copyOf(all);
         this.state = new StateView(all.stream().map(Shard::state).toList());
         this.isReplicated = isReplicated;
+        this.deletions = new Deletions(this::isRetentionHeld, nanoClock);
+        this.tasks = new BackgroundTasks(nanoClock);
+    }
+
+    private boolean isRetentionHeld(Optional<Topic> topic) {
+        return all.stream()
+                .map(shard -> shard.state().retentionHold())
+                .anyMatch(hold -> topic.map(hold::covers).orElseGet(hold::isActive));
+    }
+
+    /** Returns the place through which all data of these shards is deleted. */
+    public Deletions deletions() {
+        return deletions;
+    }
+
+    /** Returns the background tasks that maintain these shards. */
+    public BackgroundTasks tasks() {
+        return tasks;
     }
 
     public List<Shard> all() {

@@ -1,13 +1,12 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactionHeader;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Totals;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.TransactionRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -70,7 +69,7 @@ public final class TransactionMemory {
     /** Reserves memory for a prepare, until the caller passes the command to {@link #completed}. */
     synchronized void admit(ShardState shard, PrepareCommand command) {
         TransactionHeader header = command.header();
-        long bytes = TransactionRow.heapBytes(header, command.parts());
+        long bytes = command.parts().heapBytes(header);
         if (isRetry(shard, header)) {
             // A retry adds nothing, and must get its answer even if its original has filled the share.
             reserve(header.id(), header.owner(), bytes);
@@ -81,7 +80,7 @@ public final class TransactionMemory {
 
     void completed(PrepareCommand command) {
         TransactionHeader header = command.header();
-        release(header.id(), header.owner(), TransactionRow.heapBytes(header, command.parts()));
+        release(header.id(), header.owner(), command.parts().heapBytes(header));
     }
 
     private void requireRoom(String user, long bytes, long limit) {

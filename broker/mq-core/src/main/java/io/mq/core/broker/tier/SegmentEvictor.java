@@ -1,22 +1,31 @@
 package io.mq.core.broker.tier;
 
+import io.mq.core.backup.Progress;
+import io.mq.core.backup.Transfers;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.message.TieredSegment;
-import io.mq.core.objectstore.CorruptObjectException;
-import io.mq.core.objectstore.NoSuchObjectException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 
 /**
  * Chooses the local copies that this node's next checkpoint deletes: those older than their topic's local retention,
- * and the oldest of the others if the disk runs low. Only one thread at a time may use it.
+ * and the oldest of the others if the disk runs low. A copy goes only after this node has read its whole object back.
+ * Only one thread at a time may use it.
  */
 final class SegmentEvictor {
+
+    /** Bounds how long a run acts on outdated settings and free space. */
+    private static final int SEGMENTS_PER_RUN_MAX = 256;
 
     private final Shards shards;
     private final TierStore store;
@@ -24,7 +33,7 @@ final class SegmentEvictor {
     private final LongSupplier missingDiskBytes;
     private final InstantSource clock;
 
-    private record Candidate(TieredLog log, TieredSegment segment) {}
+    private record Candidate(TieredLog log, TieredSegment segment, Iterator<TieredSegment> later) {}
 
     /** @param missingDiskBytes how much more disk space should be free; negative if there is enough */
     SegmentEvictor(
@@ -36,42 +45,57 @@ final class SegmentEvictor {
         this.clock = clock;
     }
 
-    void evictDue() throws IOException {
+    void evictDue(Progress progress) throws IOException {
+        if (store.hasHistory()) {
+            Transfers.forEach(due(), candidate -> {
+                evict(candidate.log, candidate.segment);
+                progress.advance(candidate.segment.bytes());
+            });
+        }
+    }
+
+    private List<Candidate> due() {
         PriorityQueue<Candidate> oldestFirst =
                 new PriorityQueue<>(Comparator.comparingLong(candidate -> candidate.segment.maxTimeMillis()));
         long missingBytes = Math.max(0, missingDiskBytes.getAsLong());
         for (TieredLog log : TieredLog.all(shards)) {
             missingBytes -= log.tier().pendingEvictionBytes();
-            addNext(log, oldestFirst);
+            addNext(
+                    log,
+                    log.tier()
+                            .evictable()
+                            .filter(segment -> !audit.isSuspect(segment))
+                            .iterator(),
+                    oldestFirst);
         }
-        IOException unseen = null;
-        while (!oldestFirst.isEmpty() && store.hasHistory()) {
+        List<Candidate> due = new ArrayList<>();
+        while (!oldestFirst.isEmpty() && due.size() < SEGMENTS_PER_RUN_MAX) {
             Candidate next = oldestFirst.remove();
             Duration age = Duration.ofMillis(clock.millis() - next.segment.maxTimeMillis());
-            if (missingBytes <= 0 && age.compareTo(next.log.localRetention()) < 0) {
-                continue;
-            }
-            try {
-                evict(next);
+            if (missingBytes > 0 || age.compareTo(next.log.localRetention()) >= 0) {
+                due.add(next);
                 missingBytes -= next.segment.bytes();
-                addNext(next.log, oldestFirst);
-            } catch (NoSuchObjectException | CorruptObjectException e) {
-                unseen = e;
+                addNext(next.log, next.later, oldestFirst);
             }
         }
-        if (unseen != null) {
-            throw new IOException(unseen.getMessage() + "; " + TierAudit.MISSING_ADVICE, unseen);
+        return due;
+    }
+
+    private static void addNext(TieredLog log, Iterator<TieredSegment> segments, Collection<Candidate> candidates) {
+        if (segments.hasNext()) {
+            candidates.add(new Candidate(log, segments.next(), segments));
         }
     }
 
-    private static void addNext(TieredLog log, Collection<Candidate> candidates) {
-        log.tier().nextToEvict().ifPresent(segment -> candidates.add(new Candidate(log, segment)));
-    }
-
-    private void evict(Candidate candidate) throws IOException {
-        // The leader may have uploaded to a directory that has the same path on every node, but is not shared.
-        audit.requireUsable(candidate.segment);
-        candidate.log.tier().evict(candidate.segment);
-        candidate.log.shard().data().checkpointer().requestCheckpoint();
+    private void evict(TieredLog log, TieredSegment segment) throws IOException {
+        Deletion deletion = Deletion.inStore(
+                DeletionReason.VERIFIED_COPY,
+                "the local copy of offsets %d to %d of %s"
+                        .formatted(segment.baseOffset(), segment.endOffset() - 1, log));
+        if (shards.deletions().findHold(deletion).isEmpty()
+                && audit.tryVerify(segment)
+                && shards.deletions().tryRun(deletion, () -> log.tier().evict(segment))) {
+            log.shard().data().checkpointer().requestCheckpoint();
+        }
     }
 }

@@ -1,25 +1,28 @@
 package io.mq.core.broker.tier;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AddTieredSegmentCommand;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.LogTier.Pending;
 import io.mq.core.storage.SegmentRange;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -47,6 +50,9 @@ final class SegmentUploader {
 
     private static final Logger LOG = System.getLogger(SegmentUploader.class.getName());
 
+    /** How long a damaged segment waits for its repair. If it is still unreadable then, it is skipped. */
+    private static final Duration DAMAGE_RETRY_DELAY = Duration.ofSeconds(30);
+
     /**
      * The limit per log and run, so that one long backlog does not delay the newly completed segments of other logs.
      */
@@ -54,51 +60,63 @@ final class SegmentUploader {
 
     private final Shards shards;
     private final TierStore store;
-    private final Disk disk;
+    private final BrokerPlatform platform;
     private final ExecutorService threads;
     private final boolean hasMasterKey;
     private final Consumer<IOException> onDamage;
+    private final BackgroundTask task;
 
-    /** The corrupt segments. Each blocks its log's uploads until retention deletes it or another node uploads it. */
+    /** The oldest unreadable segment of each log. The later ones wait, because tiered segments are contiguous. */
     private final Map<LogTier, Damage> damaged = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private record Damage(Pending segment, CorruptFileException cause) {}
+    private int runs;
+
+    private record Damage(Pending segment, IOException cause, long retryNanos, long repairs) {}
 
     private record Upload(TieredLog log, CompletableFuture<Optional<TieredSegment>> result) {}
 
     SegmentUploader(
             Shards shards,
             TierStore store,
-            Disk disk,
+            BrokerPlatform platform,
             ExecutorService threads,
             boolean hasMasterKey,
-            Consumer<IOException> onDamage) {
+            Consumer<IOException> onDamage,
+            BackgroundTask task) {
         this.shards = shards;
         this.store = store;
-        this.disk = disk;
+        this.platform = platform;
         this.threads = threads;
         this.hasMasterKey = hasMasterKey;
         this.onDamage = onDamage;
+        this.task = task;
     }
 
     /** Uploads the segments that are complete now. The logs take turns, so that one backlog does not delay the rest. */
     void uploadAll() throws IOException {
         Deque<Map.Entry<TieredLog, Iterator<Pending>>> turns = new ArrayDeque<>();
-        CorruptFileException damage = null;
-        for (TieredLog log : TieredLog.all(shards)) {
+        List<TieredLog> logs = TieredLog.all(shards);
+        // A failure of the store ends the run, so a log whose uploads always fail must not always come first.
+        Collections.rotate(logs, runs++);
+        for (TieredLog log : logs) {
             List<Pending> pending = mayUpload(log) ? log.tier().pending() : List.of();
             Damage known = damaged.get(log.tier());
-            if (known != null && pending.contains(known.segment)) {
-                damage = known.cause;
+            if (known == null
+                    || !pending.contains(known.segment)
+                    || known.repairs != log.log().damage().repairs()) {
+                damaged.remove(log.tier());
+            } else if (!isRetryDue(known)) {
+                task.failed(log.toString(), known.cause);
                 pending = pending.subList(0, pending.indexOf(known.segment));
             }
             turns.add(
                     Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
         }
         upload(turns);
-        if (damage != null) {
-            throw damage;
-        }
+    }
+
+    private boolean isRetryDue(Damage damage) {
+        return platform.nanoClock().getAsLong() - damage.retryNanos >= 0;
     }
 
     private boolean mayUpload(TieredLog log) {
@@ -136,12 +154,13 @@ final class SegmentUploader {
     private boolean awaitsEncryption(TieredLog log, Pending segment) {
         boolean encrypts =
                 hasMasterKey || log.shard().state().keys().masterKeyId().isPresent();
-        return encrypts && log.tier().isPlain(segment);
+        return encrypts && log.tier().isPlain(segment) && !log.log().damage().awaitsRepair(segment.baseOffset());
     }
 
-    /** Returns empty if the segment is corrupt or no longer needed. */
+    /** Returns empty if the segment must wait or is no longer needed. */
     private Optional<TieredSegment> upload(TieredLog log, Pending pending) {
-        try (DiskFile file = disk.open(pending.file())) {
+        long repairs = log.log().damage().repairs();
+        try (DiskFile file = platform.disk().open(pending.file())) {
             TieredSegment segment = verify(log.id(), pending, file);
             if (hasMasterKey && !segment.isEncrypted()) {
                 return Optional.empty();
@@ -152,16 +171,30 @@ final class SegmentUploader {
             if (!log.isCurrent() || log.tier().end() >= pending.endOffset()) {
                 return Optional.empty();
             }
-            if (e instanceof CorruptFileException || e instanceof NoSuchFileException) {
-                CorruptFileException damage = e instanceof CorruptFileException corrupt
-                        ? corrupt
-                        : new CorruptFileException(pending.file(), 0, "the file is missing");
-                damaged.put(log.tier(), new Damage(pending, damage));
-                onDamage.accept(damage);
-                return Optional.empty();
+            if (e instanceof ObjectStoreException) {
+                throw new CompletionException(e);
             }
-            throw new CompletionException(e);
+            IOException cause = e instanceof NoSuchFileException
+                    ? new CorruptFileException(pending.file(), 0, "the file is missing")
+                    : e;
+            if (cause instanceof CorruptFileException) {
+                onDamage.accept(cause);
+            }
+            return waitOrSkip(log, pending, cause, repairs);
         }
+    }
+
+    private Optional<TieredSegment> waitOrSkip(TieredLog log, Pending pending, IOException cause, long repairs) {
+        Damage known = damaged.get(log.tier());
+        if (known != null && known.segment.equals(pending) && log.shard().hasLevel(FeatureLevels.RELEASE_0_5)) {
+            LOG.log(Level.WARNING, "A segment of {0} stays out of tiered storage: {1}", log, cause.getMessage());
+            return Optional.of(log.tier().skip(log.id(), pending));
+        }
+        damaged.merge(
+                log.tier(),
+                new Damage(pending, cause, platform.nanoClock().getAsLong() + DAMAGE_RETRY_DELAY.toNanos(), repairs),
+                (old, found) -> old.segment.baseOffset() < pending.baseOffset() ? old : found);
+        return Optional.empty();
     }
 
     private static TieredSegment verify(PartitionId id, Pending pending, DiskFile file) throws IOException {
@@ -188,19 +221,23 @@ final class SegmentUploader {
     }
 
     /** Waits for an upload and records it. Returns false if the log's later segments must wait for the next run. */
-    private static boolean tryRecord(Upload upload) throws IOException {
+    private boolean tryRecord(Upload upload) throws IOException {
         try {
             Optional<TieredSegment> segment = upload.result.join();
-            return segment.isPresent()
+            boolean isRecorded = segment.isPresent()
                     && upload.log
                             .shard()
                             .journal()
                             .submit(new AddTieredSegmentCommand(segment.get()))
                             .join();
+            if (isRecorded) {
+                task.succeeded(upload.log.toString());
+            }
+            return isRecorded;
         } catch (CompletionException e) {
             if (e.getCause() instanceof BrokerException refusal && refusal.reason() != Reason.LIMIT_REACHED) {
                 // The topic was deleted, the journal is busy, or the leader has changed.
-                LOG.log(Level.DEBUG, "Could not record an upload of {0}: {1}", upload.log.id(), refusal);
+                task.failed(upload.log.toString(), refusal);
                 return false;
             }
             throw new IOException(Failures.cause(e).getMessage(), e);

@@ -2,131 +2,201 @@ package io.mq.core.broker.tier;
 
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentCache;
+import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.Action;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * Checks that this node can read its tiered segments. It compares them with the store's listing after startup and once
- * a day. It also retries the last failed download, so that the failure is reported until its cause is fixed, even if
- * the reader has gone.
- *
- * <p>Only one thread at a time may call each of the two checks.
+ * Knows the tiered objects that this node could not read or find. An object stays suspect until it has been read in
+ * full, or has expired. Its local copy is kept in the meantime. Thread-safe.
  */
-final class TierAudit {
+public final class TierAudit {
 
-    static final String MISSING_ADVICE =
-            "check that mq.store.url names the same store on every node, and that nothing else deletes from it";
-
-    private static final Duration INTERVAL = Duration.ofDays(1);
-
-    /** The shorter interval while objects are missing or corrupt, so that an operator soon sees if a repair worked. */
-    private static final Duration REPAIR_INTERVAL = Duration.ofMinutes(1);
+    private static final String ADVICE =
+            "check that mq.store.url names the same store on every node, and that nothing else changes it. If the objects are gone for good, trim their partitions past them, which also deletes all earlier messages";
 
     private final StateView state;
     private final TierStore store;
-    private final InstantSource clock;
-    private final AtomicReference<FailedDownload> failedDownload = new AtomicReference<>();
-    private boolean isFailureReported;
-    private Instant comparedAt = Instant.EPOCH;
-    private String missingExample = "";
-    private volatile Set<TieredSegment> missingObjects = Set.of();
+    private final StoreWriters writers;
+    private final Map<TieredSegment, Finding> suspects = new ConcurrentHashMap<>();
+    private volatile Consumer<StoredObject> soundListener = object -> {};
 
-    private record FailedDownload(TieredSegment segment, ObjectStoreException cause, Instant time) {}
+    /** Whether the store has shown that it is the one to which the objects were uploaded. */
+    private volatile boolean isRightStore;
 
-    TierAudit(StateView state, TierStore store, InstantSource clock) {
+    /** The value of {@link StoreWriters#replacements} when the store last had all objects. */
+    private volatile long clearedReplacements;
+
+    /** @param isLost whether the object is known to be missing or corrupt, as opposed to unreachable */
+    private record Finding(String cause, boolean isLost) {}
+
+    TierAudit(StateView state, TierStore store, StoreWriters writers) {
         this.state = state;
         this.store = store;
-        this.clock = clock;
+        this.writers = writers;
     }
 
-    /** Compares the listing with the state if that is due, and throws if the last comparison found differences. */
+    /** Sets the listener for objects that have been read in full without damage. */
+    public void onSound(Consumer<StoredObject> listener) {
+        soundListener = listener;
+    }
+
+    /** Compares the store's listing with the state. */
     void checkListing() throws IOException {
-        if (store.hasHistory() && hasPassed(missingObjects.isEmpty() ? INTERVAL : REPAIR_INTERVAL, comparedAt)) {
-            compare();
-        }
-        if (!missingObjects.isEmpty()) {
-            throw new IOException("%d objects are missing or have the wrong size, such as %s; %s"
-                    .formatted(missingObjects.size(), missingExample, MISSING_ADVICE));
-        }
-    }
-
-    private void compare() throws IOException {
+        boolean isIncomplete = writers.readMarkers().contains(StoreWriters.INCOMPLETE);
+        long replacements = writers.replacements();
         // Only a segment that is in the state both before and after the listing must appear in it.
         Set<TieredSegment> missing = new HashSet<>();
         state.logs().forEach(log -> missing.addAll(log.tier().segments()));
-        if (!missing.isEmpty()) {
-            Instant start = clock.instant();
+        missing.removeIf(segment -> segment.isSkipped() && findTier(segment).isEmpty());
+        int expected = missing.size();
+        if (expected > 0) {
             store.list(missing::remove);
-            comparedAt = start;
         }
-        missing.removeIf(segment -> !isRetained(segment));
-        missingExample =
-                missing.isEmpty() ? "" : store.location(missing.iterator().next());
-        missingObjects = new HashSet<>(missing);
+        if (missing.isEmpty()) {
+            isRightStore |= expected > 0;
+            clearedReplacements = replacements;
+        } else if (mayBeReplaced() || (missing.size() == expected && expected > 1)) {
+            isRightStore = false;
+        } else if (missing.size() < expected && !isIncomplete) {
+            isRightStore = true;
+        }
+        for (TieredSegment segment : missing) {
+            if (!isLost(segment)) {
+                failed(segment, store.notListed(segment));
+            }
+        }
+        // Repairs and new uploads soon put objects into a wrong store too, so remember that it had none.
+        if (isIncomplete ? missing.isEmpty() : !isRightStore && !missing.isEmpty()) {
+            writers.setIncomplete(!isIncomplete);
+        }
     }
 
-    /**
-     * Throws unless a segment's object can replace its local copy. An object that has failed the last comparison is
-     * verified in full, because it may be truncated, or an operator may still be putting it back. Thread-safe.
-     */
-    void requireUsable(TieredSegment segment) throws IOException {
-        if (missingObjects.contains(segment)) {
-            store.download(segment, (bytes, position) -> {});
-        } else {
-            store.requirePresent(segment);
-        }
+    private boolean isTrusted() {
+        return isRightStore && !mayBeReplaced();
     }
 
-    /** Downloads a segment, and remembers a failure for {@link #checkDownloads}. Thread-safe. */
+    private boolean mayBeReplaced() {
+        return writers.replacements() != clearedReplacements;
+    }
+
     void download(TieredSegment segment, SegmentCache.Target target) throws IOException {
+        read(segment, () -> store.download(segment, target));
+    }
+
+    /** Reads a whole object. Returns false if it is missing or corrupt, and throws if the store fails. */
+    boolean tryVerify(TieredSegment segment) throws IOException {
         try {
-            store.download(segment, target);
-            failedDownload.updateAndGet(failed -> failed == null || failed.segment.equals(segment) ? null : failed);
+            read(segment, () -> store.verify(segment));
+            return true;
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            return false;
+        }
+    }
+
+    private void read(TieredSegment segment, Action read) throws IOException {
+        try {
+            read.run();
         } catch (ObjectStoreException e) {
-            failedDownload.set(new FailedDownload(segment, e, clock.instant()));
+            if (e instanceof CorruptObjectException) {
+                isRightStore = true;
+            }
+            failed(segment, e);
             throw e;
         }
+        suspects.remove(segment);
+        withdrawLoss(segment);
+        soundListener.accept(TierObjects.of(segment));
     }
 
-    /** Throws while the segment of the last failed download is still needed and still unreadable. */
-    void checkDownloads() throws IOException {
-        FailedDownload failed = failedDownload.get();
-        if (failed == null || !isRetained(failed.segment)) {
-            isFailureReported = false;
+    void failed(TieredSegment segment, IOException cause) {
+        boolean isLost = cause instanceof NoSuchObjectException || cause instanceof CorruptObjectException;
+        add(segment, new Finding(cause.getMessage(), isLost || isLost(segment)));
+    }
+
+    /** Reports an object that is missing or corrupt. Ignores all but tiered segments. */
+    public void reportLost(StoredObject object, String cause) {
+        TieredSegment.parse(object.name(), object.bytes()).ifPresent(segment -> add(segment, new Finding(cause, true)));
+    }
+
+    private void add(TieredSegment segment, Finding finding) {
+        suspects.put(segment, finding);
+        findTier(segment).ifPresent(tier -> tier.cancelEviction(segment));
+    }
+
+    /** Lets readers stop waiting for the objects that no copy could repair, unless this may be the wrong store. */
+    void beyondRepair(List<TieredSegment> segments) throws IOException {
+        if (segments.isEmpty()) {
             return;
         }
-        if (!isFailureReported) {
-            // Report before retrying, which takes a long time if the store hangs.
-            isFailureReported = true;
-            throw failed.cause;
+        writers.readMarkers();
+        boolean isTrusted = isTrusted();
+        for (TieredSegment segment : segments) {
+            findTier(segment).ifPresent(tier -> tier.setLost(segment, isTrusted && isLost(segment)));
         }
-        if (failed.cause instanceof CorruptObjectException && !hasPassed(REPAIR_INTERVAL, failed.time)) {
-            // Retry a corrupt object less often, because each attempt downloads all of it.
-            throw failed.cause;
-        }
-        download(failed.segment, (bytes, position) -> {});
-        isFailureReported = false;
     }
 
-    private boolean hasPassed(Duration interval, Instant since) {
-        return Duration.between(since, clock.instant()).abs().compareTo(interval) >= 0;
+    void withdrawLoss(TieredSegment segment) {
+        findTier(segment).ifPresent(tier -> tier.setLost(segment, false));
     }
 
-    private boolean isRetained(TieredSegment segment) {
+    /** Returns empty if the segment has expired or its topic is deleted. */
+    Optional<LogTier> findTier(TieredSegment segment) {
         return state.log(segment.partition())
-                .flatMap(log -> log.tier().find(segment.baseOffset()))
-                .isPresent();
+                .map(SegmentLog::tier)
+                .filter(tier -> tier.find(segment.endOffset() - 1).isPresent());
     }
 
-    int missingObjects() {
-        return missingObjects.size();
+    boolean isSuspect(TieredSegment segment) {
+        return suspects.containsKey(segment);
+    }
+
+    private boolean isLost(TieredSegment segment) {
+        Finding finding = suspects.get(segment);
+        return finding != null && finding.isLost;
+    }
+
+    List<TieredSegment> suspects() {
+        suspects.keySet().removeIf(segment -> findTier(segment).isEmpty());
+        return List.copyOf(suspects.keySet());
+    }
+
+    /** Returns the objects that are known to be missing or corrupt. */
+    public List<StoredObject> lost() {
+        return suspects().stream().filter(this::isLost).map(TierObjects::of).toList();
+    }
+
+    int lostCount() {
+        return (int) suspects().stream().filter(this::isLost).count();
+    }
+
+    /** Throws while any object is suspect. Does not block. */
+    void requireNoSuspects() throws IOException {
+        int lost = lostCount();
+        Optional<String> cause = suspects.values().stream()
+                .max(Comparator.comparing(Finding::isLost))
+                .map(Finding::cause);
+        if (cause.isPresent()) {
+            String doubt = isTrusted() ? "" : "; queues wait for them, because this may be the wrong store";
+            throw new IOException(
+                    lost == 0
+                            ? cause.get()
+                            : "%d objects are missing or damaged, and have not been repaired from another copy: %s%s; %s"
+                                    .formatted(lost, cause.get(), doubt, ADVICE));
+        }
     }
 }

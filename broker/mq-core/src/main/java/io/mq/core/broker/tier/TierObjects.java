@@ -5,8 +5,8 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.state.Logs;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import java.util.Comparator;
@@ -25,6 +25,7 @@ public final class TierObjects {
     /** Returns the objects to which a shard's state refers, sorted by name. */
     public static List<StoredObject> of(StateImage image) {
         return image.rows(Logs.TIERED).values().stream()
+                .filter(segment -> !segment.isSkipped())
                 .map(TierObjects::of)
                 .sorted(Comparator.comparing(StoredObject::name))
                 .toList();
@@ -54,8 +55,9 @@ public final class TierObjects {
         if (tier.isPresent()) {
             return object.endOffset() <= tier.get().end()
                     && tier.get()
-                            .find(object.baseOffset())
-                            .filter(segment -> segment.objectName().equals(object.objectName()))
+                            .findRow(object.baseOffset())
+                            .filter(segment ->
+                                    segment.isSkipped() || segment.objectName().equals(object.objectName()))
                             .isEmpty();
         }
         // This shard has no such log, so it was deleted or belongs to another shard. However, keep the object if the

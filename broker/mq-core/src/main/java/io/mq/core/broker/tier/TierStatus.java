@@ -7,7 +7,7 @@ package io.mq.core.broker.tier;
  * @param plainBytes the size of the unencrypted tiered segments of shards that now use encryption
  * @param pendingBytes the size of the complete segments that await their upload by any node
  * @param waitingDownloads the segments that wait for room in the cache or for a download thread
- * @param missingObjects the objects that the last comparison with the store's listing did not find
+ * @param missingObjects the objects that this node has found missing or damaged, and has not repaired
  */
 public record TierStatus(
         long bytes,

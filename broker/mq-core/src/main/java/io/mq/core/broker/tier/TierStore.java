@@ -1,15 +1,19 @@
 package io.mq.core.broker.tier;
 
-import io.mq.core.broker.maintenance.BrokerMaintenance;
+import io.mq.core.backup.SavedCopy;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.storage.SegmentCache;
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -48,10 +52,11 @@ final class TierStore {
     }
 
     void upload(TieredSegment segment, DiskFile file) throws IOException {
-        call(() -> store.put(
-                history().key(segment.objectName()),
-                segment.bytes(),
-                () -> new DiskFileInput(file, 0, segment.bytes())));
+        upload(segment, () -> new DiskFileInput(file, 0, segment.bytes()));
+    }
+
+    void upload(TieredSegment segment, ObjectStore.Content content) throws IOException {
+        call(() -> TierObjects.of(segment).upload(store, history(), content));
         uploadedBytes.add(segment.bytes());
     }
 
@@ -60,9 +65,15 @@ final class TierStore {
         downloadedBytes.add(segment.bytes());
     }
 
-    /** Throws unless this node can open a segment's object. */
-    void requirePresent(TieredSegment segment) throws IOException {
-        call(() -> store.get(history().key(segment.objectName())).close());
+    /** Reads a segment's whole object, and throws unless its size and checksum are right. */
+    void verify(TieredSegment segment) throws IOException {
+        call(() -> TierObjects.of(segment).download(store, history(), (bytes, position) -> {}));
+    }
+
+    /** Returns the copies that snapshots have of some segments. */
+    List<SavedCopy> findSavedCopies(Collection<TieredSegment> segments) throws IOException {
+        return SavedCopy.find(
+                store, history(), segments.stream().map(TierObjects::of).toList());
     }
 
     /** Visits the objects without collecting them, because a listing can be large. */
@@ -75,7 +86,7 @@ final class TierStore {
                         TieredSegment.parse(key.substring(nameStart), bytes).ifPresent(visitor)));
     }
 
-    private void call(BrokerMaintenance.Task call) throws IOException {
+    private void call(Action call) throws IOException {
         callStartNanos.put(Thread.currentThread(), nanoClock.getAsLong());
         try {
             call.run();
@@ -93,8 +104,9 @@ final class TierStore {
         }
     }
 
-    String location(TieredSegment segment) throws IOException {
-        return "%s in %s".formatted(history().key(segment.objectName()), store.url());
+    CorruptObjectException notListed(TieredSegment segment) throws IOException {
+        return new CorruptObjectException(
+                store, history().key(segment.objectName()), "it is missing or has the wrong size");
     }
 
     long uploadedBytes() {

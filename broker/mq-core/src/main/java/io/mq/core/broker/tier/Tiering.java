@@ -1,21 +1,29 @@
 package io.mq.core.broker.tier;
 
-import io.mq.core.broker.maintenance.BrokerMaintenance;
+import io.mq.core.backup.Progress;
+import io.mq.core.broker.repair.CopySearch;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.encryption.Keyring;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Place;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentCache;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.Action;
+import io.mq.core.task.BackgroundTask;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -30,7 +38,7 @@ import java.util.function.ToLongFunction;
  * Runs tiered storage on a node. Everything that calls the object store has its own threads, so a slow store delays
  * nothing else. A node without a store starts no threads. Thread-safe.
  */
-public final class Tiering implements Closeable {
+public final class Tiering implements Closeable, CopySearch {
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration IDLE_THREAD_TIMEOUT = Duration.ofMinutes(1);
@@ -43,9 +51,10 @@ public final class Tiering implements Closeable {
 
     /**
      * @param freeBytesMin the free disk space below which publishing stops
-     * @param hasMasterKey whether this node is configured to encrypt
+     * @param checkInterval how often the store's listing is compared with the state
      */
-    public record Config(Path cacheDirectory, long cacheBytes, long freeBytesMin, boolean hasMasterKey) {
+    public record Config(
+            Path cacheDirectory, long cacheBytes, long freeBytesMin, Keyring keyring, Duration checkInterval) {
 
         /** The cache shrinks before publishing stops, but only after local copies have been evicted. */
         SegmentCache.Capacity cacheCapacity() {
@@ -56,20 +65,32 @@ public final class Tiering implements Closeable {
         }
     }
 
-    private record Connected(TierStore store, TierAudit audit, SegmentCache cache) {}
+    /** The object store, and the checks of it that tiered storage shares with snapshots. */
+    public record CheckedStore(ObjectStore objects, TierAudit audit, TierRepair repair, StoreWriters writers) {}
+
+    private record Connected(TierStore store, CheckedStore checked, SegmentCache cache) {}
+
+    private interface LongAction {
+        void run(Progress progress) throws IOException;
+    }
 
     private final Config config;
     private final Shards shards;
     private final BrokerPlatform platform;
     private final List<ExecutorService> threads = new CopyOnWriteArrayList<>();
-    private final List<TierTask> tasks = new CopyOnWriteArrayList<>();
+    private final List<BackgroundTask> tasks = new CopyOnWriteArrayList<>();
     private final ScheduledThreadPoolExecutor cacheThread = scheduler("mq-tier-cache");
+    private final ScheduledExecutorService auditThread = scheduler("mq-tier-audit");
     private final Optional<Connected> connected;
+
+    /** Used only by the audit thread. */
+    private long nextCheckNanos;
 
     private Tiering(Config config, Shards shards, BrokerPlatform platform, Optional<ObjectStore> store) {
         this.config = config;
         this.shards = shards;
         this.platform = platform;
+        this.nextCheckNanos = platform.nanoClock().getAsLong();
         this.connected = store.map(this::connect);
     }
 
@@ -82,7 +103,10 @@ public final class Tiering implements Closeable {
 
     private Connected connect(ObjectStore objects) {
         TierStore store = new TierStore(objects, shards.catalog().state().store()::historyId, platform.nanoClock());
-        TierAudit audit = new TierAudit(shards.state(), store, platform.clock());
+        StoreWriters writers = new StoreWriters(objects, shards);
+        TierAudit audit = new TierAudit(shards.state(), store, writers);
+        shards.deletions().holdStoreWhile(writers::conflict);
+        TierRepair repair = new TierRepair(shards, store, audit, writers, config.keyring, platform);
         SegmentCache cache = new SegmentCache(
                 platform.disk(),
                 config.cacheDirectory,
@@ -91,7 +115,11 @@ public final class Tiering implements Closeable {
                 cacheThread,
                 pool("mq-tier-download", SegmentCache.DOWNLOADS_MAX));
         shards.all().forEach(shard -> shard.state().logs().readTieredThrough(cache));
-        return new Connected(store, audit, cache);
+        return new Connected(store, new CheckedStore(objects, audit, repair, writers), cache);
+    }
+
+    public Optional<CheckedStore> store() {
+        return connected.map(Connected::checked);
     }
 
     /**
@@ -106,25 +134,46 @@ public final class Tiering implements Closeable {
             return;
         }
         Connected parts = connected.get();
-        BrokerMaintenance.repeat(cacheThread, "cleanup of the segment cache", SegmentCache.TICK, parts.cache::tick);
+        shards.tasks().repeat(cacheThread, "cleanup of the segment cache", SegmentCache.TICK, parts.cache::tick);
         ExecutorService uploads = pool("mq-tier-upload", SegmentUploader.UPLOADS_MAX);
-        SegmentUploader uploader =
-                new SegmentUploader(shards, parts.store, platform.disk(), uploads, config.hasMasterKey, onDamage);
+        BackgroundTask uploading = addTask("tiered storage cannot upload, so the disk fills up");
+        SegmentUploader uploader = new SegmentUploader(
+                shards,
+                parts.store,
+                platform,
+                uploads,
+                config.keyring.masterKeyId().isPresent(),
+                onDamage,
+                uploading);
         SegmentEvictor evictor = new SegmentEvictor(
                 shards,
                 parts.store,
-                parts.audit,
+                parts.checked.audit,
                 () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes(),
                 platform.clock());
-        repeat(
-                scheduler("mq-tier-uploader"),
-                "tiered storage cannot upload, so the disk fills up",
-                uploader::uploadAll);
-        repeat(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", evictor::evictDue);
+        uploading.repeatWithBackoff(scheduler("mq-tier-uploader"), INTERVAL, uploader::uploadAll);
+        repeatLong(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", evictor::evictDue);
         repeat(maintenance, "tiered storage is stuck", parts.store::requireResponsive);
-        ScheduledExecutorService auditThread = scheduler("mq-tier-audit");
-        repeat(auditThread, "tiered storage failed its check", parts.audit::checkListing);
-        repeat(auditThread, "tiered storage cannot download", parts.audit::checkDownloads);
+        addTask("tiered storage cannot download").repeat(maintenance, INTERVAL, parts.checked.audit::requireNoSuspects);
+        repeat(auditThread, "tiered storage failed its check", () -> checkIfDue(parts));
+        repeatLong(auditThread, "tiered storage cannot repair objects", parts.checked.repair::repairDue);
+    }
+
+    @Override
+    public CompletableFuture<Void> searchAgain(Collection<Place> records) {
+        return store().map(checked -> checked.repair.searchAgain(records, auditThread))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private void checkIfDue(Connected parts) throws IOException {
+        long now = platform.nanoClock().getAsLong();
+        if (now - nextCheckNanos >= 0
+                && parts.store.hasHistory()
+                && (sum(shards.all(), LogTier::count) > 0
+                        || parts.checked.writers.conflict().isPresent())) {
+            parts.checked.audit.checkListing();
+            nextCheckNanos = now + config.checkInterval.toNanos();
+        }
     }
 
     private void requireUnused() throws IOException {
@@ -139,11 +188,30 @@ public final class Tiering implements Closeable {
         }
     }
 
-    private void repeat(ScheduledExecutorService scheduler, String consequence, BrokerMaintenance.Task work) {
-        TierTask task = new TierTask(consequence, work, scheduler::isShutdown);
+    private BackgroundTask addTask(String consequence) {
+        BackgroundTask task = shards.tasks().add(consequence);
         tasks.add(task);
-        BrokerMaintenance.repeat(
-                scheduler, "tiered storage", connected.isPresent() ? INTERVAL : Duration.ofSeconds(1), task::run);
+        return task;
+    }
+
+    private void repeat(ScheduledExecutorService scheduler, String consequence, Action work) {
+        addTask(consequence)
+                .repeatWithBackoff(scheduler, connected.isPresent() ? INTERVAL : Duration.ofSeconds(1), work);
+    }
+
+    /** Repeats work that transfers many objects. It counts as stuck only without progress, and ends at shutdown. */
+    private void repeatLong(ScheduledExecutorService scheduler, String consequence, LongAction work) {
+        BackgroundTask task = addTask(consequence);
+        Progress progress = new Progress() {
+            @Override
+            public void advance(long bytes) {
+                task.progressed();
+                if (scheduler.isShutdown()) {
+                    throw BrokerException.shuttingDown("the work continues after the restart");
+                }
+            }
+        };
+        task.repeatWithBackoff(scheduler, INTERVAL, () -> work.run(progress));
     }
 
     private ScheduledThreadPoolExecutor scheduler(String name) {
@@ -188,7 +256,7 @@ public final class Tiering implements Closeable {
                 connected.map(parts -> parts.cache.waitingCount()).orElse(0),
                 connected.map(parts -> parts.store.uploadedBytes()).orElse(0L),
                 connected.map(parts -> parts.store.downloadedBytes()).orElse(0L),
-                connected.map(parts -> parts.audit.missingObjects()).orElse(0),
+                connected.map(parts -> parts.checked.audit.lostCount()).orElse(0),
                 !problems().isEmpty());
     }
 

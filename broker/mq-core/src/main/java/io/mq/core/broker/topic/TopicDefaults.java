@@ -4,15 +4,11 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.Setting;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
-import java.time.Duration;
+import io.mq.core.message.TopicSetting;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -41,46 +37,44 @@ public record TopicDefaults(TopicConfig values, Set<String> configured) {
             "messageBytesMax", LimitSettings.MESSAGE_BYTES_MAX);
 
     public static TopicDefaults from(Configuration configuration) {
+        TopicConfig declared = TopicConfig.DEFAULTS;
+        for (TopicSetting<?> setting : TopicSetting.all()) {
+            declared = withDefault(declared, setting);
+        }
         return new TopicDefaults(
-                new TopicConfig(
-                        Optional.of(configuration.get(RetentionSettings.RETENTION)),
-                        OptionalLong.of(configuration.get(RetentionSettings.RETENTION_BYTES)),
-                        OptionalInt.of(Math.toIntExact(configuration.get(LimitSettings.MESSAGE_BYTES_MAX))),
-                        Optional.of(false),
-                        new Lifetime(
-                                Optional.of(Duration.ZERO), Optional.of(false), Optional.empty(), Optional.of(false))),
+                declared.with(TopicSetting.RETENTION, configuration.get(RetentionSettings.RETENTION))
+                        .with(TopicSetting.RETENTION_BYTES, configuration.get(RetentionSettings.RETENTION_BYTES))
+                        .with(
+                                TopicSetting.MESSAGE_BYTES_MAX,
+                                Math.toIntExact(configuration.get(LimitSettings.MESSAGE_BYTES_MAX))),
                 BROKER_SETTINGS.keySet().stream()
                         .filter(name -> configuration.isGiven(BROKER_SETTINGS.get(name)))
                         .collect(Collectors.toUnmodifiableSet()));
     }
 
+    private static <T> TopicConfig withDefault(TopicConfig config, TopicSetting<T> setting) {
+        return config.withOptional(setting, setting.defaultValue());
+    }
+
     TopicConfig effective(TopicConfig own) {
-        return values.with(new TopicConfig(
-                own.retention(), own.retentionBytes(), ownLimit(own), own.validateCompressed(), own.lifetime()));
+        return values.with(applicable(own));
     }
 
     Map<String, Source> sources(TopicConfig own) {
+        TopicConfig applicable = applicable(own);
         Map<String, Source> sources = new LinkedHashMap<>();
-        put(sources, "retention", own.retention().isPresent());
-        put(sources, "retentionBytes", own.retentionBytes().isPresent());
-        put(sources, "localRetention", own.localRetention().isPresent());
-        put(sources, "ttl", own.lifetime().ttl().isPresent());
-        put(sources, "messageBytesMax", ownLimit(own).isPresent());
-        put(sources, "keepUnsettled", own.lifetime().keepUnsettled().isPresent());
-        put(sources, "deleteSettled", own.lifetime().deleteSettled().isPresent());
-        put(sources, "validateCompressed", own.validateCompressed().isPresent());
+        for (TopicSetting<?> setting : TopicSetting.all()) {
+            Source inherited = configured.contains(setting.name()) ? Source.BROKER : Source.DEFAULT;
+            sources.put(setting.name(), applicable.get(setting).isPresent() ? Source.TOPIC : inherited);
+        }
         return sources;
     }
 
-    private void put(Map<String, Source> sources, String name, boolean isOwn) {
-        Source inherited = configured.contains(name) ? Source.BROKER : Source.DEFAULT;
-        sources.put(name, isOwn ? Source.TOPIC : inherited);
-    }
-
     /** A topic's message size limit has no effect once the broker's limit has been lowered below it. */
-    private OptionalInt ownLimit(TopicConfig own) {
-        return own.messageBytesMax().stream()
-                .filter(bytes -> bytes <= values.messageBytesMax().orElseThrow())
-                .findAny();
+    private TopicConfig applicable(TopicConfig own) {
+        return own.withOptional(
+                TopicSetting.MESSAGE_BYTES_MAX,
+                own.get(TopicSetting.MESSAGE_BYTES_MAX)
+                        .filter(bytes -> bytes <= values.messageBytesMax().orElseThrow()));
     }
 }

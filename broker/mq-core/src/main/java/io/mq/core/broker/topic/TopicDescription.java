@@ -19,7 +19,7 @@ public record TopicDescription(
      *
      * @param start the oldest retained offset
      * @param end the offset that the next message will get
-     * @param bytes the stored size, counting a segment once even if it is both local and tiered
+     * @param bytes the stored size, including scheduled messages. A segment that is local and tiered counts once.
      * @param localBytes the size of the segments on this node's disk
      * @param tieredBytes the size of the segments in the object store
      */

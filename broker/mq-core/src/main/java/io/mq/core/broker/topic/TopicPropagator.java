@@ -2,15 +2,16 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.DeleteTopicCommand;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.PutTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.message.Topic;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.core.task.BackgroundTask;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Copies topic changes from the catalog shard to the other shards. The node that changes the catalog also submits the
@@ -21,12 +22,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class TopicPropagator {
 
-    private static final Logger LOG = System.getLogger(TopicPropagator.class.getName());
-
     private final Shards shards;
+    private final BackgroundTask task;
 
     public TopicPropagator(Shards shards) {
         this.shards = shards;
+        this.task = shards.tasks().add("a change of a topic does not reach all shards");
     }
 
     /** Copies a created or altered topic to the other shards. The future completes when all of them have applied it. */
@@ -37,7 +38,9 @@ public final class TopicPropagator {
     }
 
     private static CompletableFuture<Topic> put(Shard shard, Topic topic) {
-        return shard.journal().submit(new PutTopicCommand(topic, shard.hasLevel(FeatureLevels.SCALE_OUT)));
+        return shard.journal()
+                .submit(new PutTopicCommand(
+                        topic, shard.hasLevel(FeatureLevels.SCALE_OUT), shard.hasLevel(FeatureLevels.RELEASE_0_5)));
     }
 
     /**
@@ -61,15 +64,19 @@ public final class TopicPropagator {
         return CompletableFuture.allOf(reported.toArray(CompletableFuture[]::new));
     }
 
-    /** Applies missed topic changes to the shards that this node leads. Must be called periodically. */
-    public void reconcile() {
+    /** Periodically applies missed topic changes to the shards that this node leads. */
+    public void startOn(ScheduledExecutorService scheduler, Duration interval) {
+        task.repeat(scheduler, interval, this::reconcile);
+    }
+
+    private void reconcile() {
         shards.others().stream().filter(shard -> shard.leadership().isLeading()).forEach(this::reconcile);
     }
 
     private void reconcile(Shard shard) {
         for (Topic topic : shards.catalog().state().catalog().topics()) {
             if (topic.shards() > 1 && differs(shard.state().catalog().find(topic.id()), topic)) {
-                log(topic, shard, put(shard, topic));
+                task.start(item(topic, shard), () -> put(shard, topic));
             }
         }
         shard.state().catalog().topics().stream()
@@ -88,10 +95,9 @@ public final class TopicPropagator {
      */
     private void deleteIfDeletedInCatalog(Shard shard, Topic topic) {
         Shard catalog = shards.catalog();
-        log(
-                topic,
-                shard,
-                catalog.journal()
+        task.start(
+                item(topic, shard),
+                () -> catalog.journal()
                         .view(position -> catalog.state().hasDeleted(topic.id()))
                         .thenCompose(isDeleted ->
                                 isDeleted ? delete(shard, topic) : CompletableFuture.completedFuture(topic)));
@@ -103,16 +109,7 @@ public final class TopicPropagator {
                 || !known.get().config().equals(topic.config());
     }
 
-    private static void log(Topic topic, Shard shard, CompletableFuture<Topic> reported) {
-        var unused = reported.whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.log(
-                        Level.DEBUG,
-                        "Updating shard {0} with topic {1} will be retried: {2}",
-                        shard.number(),
-                        topic.name(),
-                        failure);
-            }
-        });
+    private static String item(Topic topic, Shard shard) {
+        return "topic '" + topic.name() + "', shard " + shard.number();
     }
 }

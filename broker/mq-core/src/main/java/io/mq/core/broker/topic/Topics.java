@@ -5,11 +5,12 @@ import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
-import io.mq.core.command.AlterTopicCommand;
-import io.mq.core.command.CreateTopicCommand;
-import io.mq.core.command.CreateTopicCommand.Created;
-import io.mq.core.command.DeleteTopicCommand;
-import io.mq.core.command.MirrorTopicCommand;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand.Created;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.MirrorTopicCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
@@ -17,8 +18,8 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.DelayIndex;
 import io.mq.core.state.StateView;
+import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
@@ -97,8 +98,8 @@ public final class Topics {
             requireCapacityFor(1, wanted, wanted);
         }
         return levels.raiseIfNew()
-                .thenCompose(raised -> journal.submit(
-                        new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count())))
+                .thenCompose(raised -> journal.submit(new CreateTopicCommand(
+                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings())))
                 .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
     }
 
@@ -147,8 +148,12 @@ public final class Topics {
         if (partitions > topic.partitions()) {
             requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
-        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change))
+        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change, hasTaggedSettings()))
                 .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
+    }
+
+    private boolean hasTaggedSettings() {
+        return shards.haveLevel(FeatureLevels.RELEASE_0_5);
     }
 
     /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */
@@ -159,6 +164,11 @@ public final class Topics {
     /** Deletes a topic with its messages and committed offsets. The next checkpoint frees the disk space. */
     public CompletableFuture<Topic> delete(String name) {
         Topic topic = state.requireTopic("name", name);
+        return shards.deletions().submitRequested("topic '" + name + "'", () -> deletePermitted(topic));
+    }
+
+    /** Deletes a topic as part of a deletion that has passed {@link Shards#deletions}. */
+    public CompletableFuture<Topic> deletePermitted(Topic topic) {
         return beforeDeletion
                 .apply(topic)
                 .thenCompose(prepared -> journal.submit(new DeleteTopicCommand(topic.id())))
@@ -184,16 +194,21 @@ public final class Topics {
         long scheduled = 0;
         for (int i = 0; i < topic.partitions(); i++) {
             Optional<SegmentLog> log = state.log(topic.partition(i));
-            int partition = i;
-            log.ifPresent(l -> partitions.add(new PartitionDescription(
-                    partition,
-                    l.start(),
-                    l.end(),
-                    l.sizeInBytes(),
-                    localBytes(l),
-                    l.tier().bytes())));
-            for (DelayIndex delayIndex : state.delayIndexes(topic, partition)) {
+            long scheduledBytes = 0;
+            for (DelayIndex delayIndex : state.delayIndexes(topic, i)) {
                 scheduled += delayIndex.waiting();
+                scheduledBytes +=
+                        state.log(delayIndex.log()).map(SegmentLog::sizeInBytes).orElse(0L);
+            }
+            if (log.isPresent()) {
+                SegmentLog main = log.get();
+                partitions.add(new PartitionDescription(
+                        i,
+                        main.start(),
+                        main.end(),
+                        main.sizeInBytes() + scheduledBytes,
+                        localBytes(main) + scheduledBytes,
+                        main.tier().bytes()));
             }
         }
 
@@ -202,14 +217,8 @@ public final class Topics {
 
     private static long localBytes(SegmentLog log) {
         LogTier tier = log.tier();
-        long evictedBytes = tier.nextToEvict()
-                .map(oldestLocal -> tier.segments().stream()
-                        .takeWhile(segment -> segment.baseOffset() < oldestLocal.baseOffset())
-                        .mapToLong(segment -> segment.bytes())
-                        .sum())
-                .orElseGet(tier::bytes);
         // Retention can remove segments between these reads.
-        return Math.max(0, log.sizeInBytes() - evictedBytes + tier.pendingEvictionBytes());
+        return Math.max(0, log.sizeInBytes() - tier.bytes() + tier.localBytes());
     }
 
     private void requireCapacityFor(int newTopics, int topicPartitions, int newPartitions) {
@@ -234,7 +243,8 @@ public final class Topics {
             throw Limits.reached(
                     "config.message_bytes_max = " + messageBytesMax,
                     limits.messageBytesMax(),
-                    "mq.limits.message-bytes-max");
+                    "mq.limits.message-bytes-max",
+                    "lower it");
         }
     }
 

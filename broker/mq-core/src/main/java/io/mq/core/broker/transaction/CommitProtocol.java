@@ -3,19 +3,19 @@ package io.mq.core.broker.transaction;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.AbortCommand;
-import io.mq.core.command.DecideCommand;
-import io.mq.core.command.ForgetTransactionCommand;
-import io.mq.core.command.ForgetTransactionCommand.Scope;
-import io.mq.core.command.PrepareCommand;
-import io.mq.core.command.TransactCommand;
-import io.mq.core.command.TransactionHeader;
-import io.mq.core.command.TransactionParts;
-import io.mq.core.command.TransactionResult;
-import io.mq.core.command.TransactionStatus;
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.ForgetTransactionCommand;
+import io.mq.core.command.transaction.ForgetTransactionCommand.Scope;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionHeader;
+import io.mq.core.command.transaction.TransactionParts;
+import io.mq.core.command.transaction.TransactionResult;
+import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
-import io.mq.core.state.TransactionRow;
+import io.mq.core.state.transaction.TransactionRow;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
@@ -200,13 +200,18 @@ final class CommitProtocol {
         if (header.participants().isEmpty() || (!isCommit && status != TransactionStatus.ROLLED_BACK)) {
             return CompletableFuture.completedFuture(Map.of());
         }
+        return forward(coordinator, header, isCommit).exceptionally(CommitProtocol::leaveToRecovery);
+    }
+
+    /** Like {@link #finish} for a decided transaction, but fails unless all participants confirm. */
+    CompletableFuture<Map<Integer, TransactionResult>> forward(
+            Shard coordinator, TransactionHeader header, boolean isCommit) {
         return inEach(header.participants(), shard -> retries.run(() -> decideIn(shard, header, isCommit)))
                 .thenApply(confirmed -> {
                     var unused =
                             coordinator.journal().submit(new ForgetTransactionCommand(header.id(), Scope.PARTICIPANTS));
                     return confirmed;
-                })
-                .exceptionally(CommitProtocol::leaveToRecovery);
+                });
     }
 
     /**

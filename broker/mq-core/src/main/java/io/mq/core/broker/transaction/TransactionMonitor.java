@@ -2,8 +2,8 @@ package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.TransactionStatus;
-import io.mq.core.state.TransactionRow;
+import io.mq.core.command.transaction.TransactionStatus;
+import io.mq.core.state.transaction.TransactionRow;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.publish.Published;
-import io.mq.core.command.TransactionParts;
-import io.mq.core.command.TransactionResult;
+import io.mq.core.command.transaction.TransactionParts;
+import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import java.util.ArrayList;

@@ -2,10 +2,13 @@ package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.TransactionStatus;
-import io.mq.core.state.TransactionRow;
+import io.mq.core.command.transaction.TransactionStatus;
+import io.mq.core.state.transaction.TransactionRow;
+import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +33,19 @@ final class TransactionRecovery {
     /** Keeps a large recovery from filling the journals' memory. */
     private static final int RUNNING_MAX = 256;
 
-    private record Key(int shard, String id) {}
+    private record Key(int shard, String id) {
+        @Override
+        public String toString() {
+            return "transaction " + id + " in shard " + shard;
+        }
+    }
+
+    private record Due(Key key, Shard shard, TransactionRow row) {}
 
     private final Shards shards;
     private final CommitProtocol protocol;
+    private final BackgroundTask task;
+    private final List<Due> due = new ArrayList<>();
     private final Set<Key> running = ConcurrentHashMap.newKeySet();
 
     /** The steps for which each row has waited. Counting steps avoids comparing the clocks of two nodes. */
@@ -45,6 +57,7 @@ final class TransactionRecovery {
     TransactionRecovery(Shards shards, CommitProtocol protocol) {
         this.shards = shards;
         this.protocol = protocol;
+        this.task = shards.tasks().add("an interrupted transaction cannot be finished");
     }
 
     /** Must be called for every row once a second, by one thread at a time, followed by {@link #endStep}. */
@@ -56,12 +69,22 @@ final class TransactionRecovery {
         int steps = waited.getOrDefault(key, 0);
         waiting.put(key, steps + 1);
         boolean isDue = steps >= (row.header().isCoordinator() ? DECISION_STEPS : PARTICIPANT_STEPS);
-        if (isDue && shard.leadership().isLeading() && running.size() < RUNNING_MAX && running.add(key)) {
-            var unused = recover(shard, row).whenComplete((done, failure) -> running.remove(key));
+        if (isDue && shard.leadership().isLeading() && !running.contains(key)) {
+            due.add(new Due(key, shard, row));
         }
     }
 
+    /** Starts with the rows that have waited longest, so that rows that keep failing cannot starve the others. */
     void endStep() {
+        due.sort(Comparator.comparingInt(each -> -waiting.get(each.key)));
+        for (Due next : due) {
+            if (running.size() < RUNNING_MAX && running.add(next.key)) {
+                waiting.merge(next.key, PARTICIPANT_STEPS, Math::min);
+                var unused = task.track(next.key, () -> recover(next.shard, next.row))
+                        .whenComplete((done, failure) -> running.remove(next.key));
+            }
+        }
+        due.clear();
         waited = waiting;
         waiting = new HashMap<>();
     }
@@ -86,11 +109,8 @@ final class TransactionRecovery {
             return protocol.resolve(row.header(), List.of(shard.number()))
                     .thenAccept(status -> log(shard, row, status));
         }
-        return protocol.finish(shard, row.header(), row.status()).thenAccept(confirmed -> {
-            if (!confirmed.isEmpty()) {
-                log(shard, row, row.status());
-            }
-        });
+        return protocol.forward(shard, row.header(), row.status() == TransactionStatus.COMMITTED)
+                .thenAccept(confirmed -> log(shard, row, row.status()));
     }
 
     private static void log(Shard shard, TransactionRow row, TransactionStatus status) {

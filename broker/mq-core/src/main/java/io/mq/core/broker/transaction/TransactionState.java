@@ -1,6 +1,6 @@
 package io.mq.core.broker.transaction;
 
-import io.mq.core.command.TransactionStatus;
+import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 

@@ -171,13 +171,12 @@ class SnapshotsTest {
     }
 
     @Test
-    void retryReusesTheObjectsOfAFailedAttemptEvenAfterAPrune() throws IOException {
+    void retryReusesTheObjectsOfAFailedAttempt() throws IOException {
         create();
         publish(20);
         failOn("put", "/staged/");
         assertThat(failure(snapshots().create(false)).reason()).isEqualTo(Reason.STORE_UNAVAILABLE);
         assertThat(snapshots().status().problem()).contains("the last snapshot failed: unreachable");
-        finished(snapshots().prune(OptionalInt.of(1)));
 
         failOn("put", "/backup/");
         assertEqualsLocalFiles(create());
@@ -233,16 +232,93 @@ class SnapshotsTest {
     }
 
     @Test
-    void segmentThatIsDamagedOnTheNodeIsSavedWithAWarning() throws IOException {
-        Path segment = file(segments(create()).get(0));
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[500] ^= 1;
-        Files.write(segment, bytes);
-        assertThat(segments(create())).as("the sound copy is kept").noneMatch(Manifest.Segment::isDamaged);
+    void fullSnapshotTakesDamagedSegmentsFromThePreviousOne() throws IOException {
+        List<Manifest.Segment> sound = segments(create());
+        Files.delete(file(sound.get(0)));
+        flipBit(file(sound.get(1)));
+        Files.write(file(sound.get(2)), new byte[0]);
+        Files.delete(file(sound.get(3)));
 
         SnapshotJob full = finished(snapshots().create(true));
-        assertThat(full.problems()).singleElement().asString().contains("damaged on this node");
-        assertEqualsLocalFiles(repository.read(full.snapshot().orElseThrow()));
+
+        assertThat(segments(repository.read(full.snapshot().orElseThrow())))
+                .extracting(segment -> segment.parts().get(0).crc())
+                .isEqualTo(sound.stream()
+                        .map(segment -> segment.parts().get(0).crc())
+                        .toList());
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).hasSize(1);
+        assertAllListedAreSound();
+    }
+
+    private static void flipBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[500] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void pruningKeepsTheLastSoundCopyOfADamagedSegment() throws IOException {
+        Manifest sound = create();
+        SnapshotId broken = finished(snapshots().create(true)).snapshot().orElseThrow();
+        store.objects.remove(firstPart(repository.read(broken)));
+        flipBit(file(segments(sound).get(0)));
+        // Keep the node from repairing its file.
+        failOn("get", firstPart(sound));
+        SnapshotJob damaged = finished(snapshots().create(false));
+        store.setReachable(true);
+
+        assertThat(damaged.problems()).anyMatch(text -> text.contains("lacks messages"));
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).containsExactly(broken);
+    }
+
+    @Test
+    void pruningVerifiesTheCopyThatRemains() throws IOException {
+        create();
+        SnapshotId full = finished(snapshots().create(true)).snapshot().orElseThrow();
+        store.objects.get(firstPart(repository.read(full)))[500] ^= 1;
+
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).isEmpty();
+        assertEqualsLocalFiles(create());
+    }
+
+    @Test
+    void pruningFreesAFullStoreOfAFailedSnapshot() throws IOException {
+        Manifest first = create();
+        publish(20);
+        failOn("put", "/staged/");
+        finished(snapshots().create(false));
+        failOn("put", "");
+
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).error()).isEmpty();
+
+        assertThat(first.id().history().list(store, ""))
+                .hasSize((int) first.objects().count());
+    }
+
+    @Test
+    void cleanupDeletesLeftoversWhenARetryGetsNoFurther() {
+        failOn("put", "/staged/");
+        finished(snapshots().create(false));
+        finished(snapshots().create(false));
+
+        fixture.passNanoTime(Duration.ofSeconds(30));
+
+        await().atMost(SOON).until(() -> store.objects.keySet().stream().noneMatch(key -> key.contains("/backup/")));
+    }
+
+    @Test
+    void snapshotThatCannotBePublishedIsSparedAndDoesNotStopPruning() throws IOException {
+        SnapshotId oldest = create().id();
+        create();
+        failOn("copy", "manifests/");
+        finished(snapshots().create(true));
+
+        assertThat(finished(snapshots().prune(OptionalInt.of(1))).pruned()).containsExactly(oldest);
+
+        store.setReachable(true);
+        create();
+        assertThat(repository.ids(oldest.history())).hasSize(3);
+        assertAllListedAreSound();
     }
 
     @Test
@@ -301,7 +377,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void lostTieredSegmentStopsNeitherSnapshotsNorPruningAndItsLastCopyIsKept() throws IOException {
+    void snapshotUploadsALostTieredSegmentAgain() throws IOException {
         fixture.set("mq.checkpoint.interval", "100ms").restart();
         fixture.broker()
                 .topics()
@@ -313,16 +389,11 @@ class SnapshotsTest {
         await().atMost(SOON).until(() -> !TierObjects.of(fixture.store().load()).isEmpty());
         String lost = withCopy.history()
                 .key(create().tiered().findFirst().orElseThrow().name());
-        byte[] content = store.objects.remove(lost);
+        store.objects.remove(lost);
 
-        SnapshotId incomplete = create().id();
-        assertThat(snapshots().status().damagedObjects()).isEqualTo(1);
-        finished(snapshots().prune(OptionalInt.of(1)));
-        assertThat(repository.ids(withCopy.history())).containsExactly(incomplete, withCopy);
+        create();
 
-        store.objects.put(lost, content);
         assertAllListedAreSound();
-        finished(snapshots().verify(Optional.empty(), false));
         assertThat(snapshots().status().problem()).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.config.TrustedProxies;
+import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Claim;
 import io.mq.core.session.Audit;
@@ -19,6 +20,7 @@ import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
+import io.mq.core.state.store.RetentionHoldState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +47,14 @@ class ConnectionExpiryTest {
                 .ledBy(leadership)
                 .set("mq.connections.grace", "10m")
                 .set("mq.connections.timeout", "1h");
-        Broker broker = fixture.start();
+        connect(fixture.start());
+        epoch = session.open(1, false).join();
+        session.acquire(ClaimRequest.of(1, 2, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0))
+                .join();
+        connections.heartbeat(1, epoch);
+    }
+
+    private void connect(Broker broker) {
         connections = broker.connections();
         session = new Sessions(
                         broker,
@@ -57,10 +66,6 @@ class ConnectionExpiryTest {
                 .signIn(new Credentials(Optional.empty(), List.of(), "127.0.0.1"))
                 .join()
                 .connections();
-        epoch = session.open(1, false).join();
-        session.acquire(ClaimRequest.of(1, 2, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0))
-                .join();
-        connections.heartbeat(1, epoch);
     }
 
     @AfterEach
@@ -161,7 +166,9 @@ class ConnectionExpiryTest {
         session.release(1, first.id()).join();
         subscribe(4, "s");
 
-        assertThatThrownBy(connections.destinations().delete(first.with(Claim.State.DELETING))::join)
+        assertThatThrownBy(
+                        connections.destinations().tryDelete(first.with(Claim.State.DELETING), DeletionReason.REQUEST)
+                                ::join)
                 .hasMessageContaining("another leader");
         assertThat(fixture.broker().groups().describe("s").topics()).containsExactly("news");
     }
@@ -177,5 +184,18 @@ class ConnectionExpiryTest {
         session.close(1).join();
 
         assertThat(fixture.broker().groups().names()).isEmpty();
+    }
+
+    @Test
+    void retentionHoldKeepsNoAbandonedSubscriptionOfALaterTopic() throws IOException {
+        String temporary = Claim.temporaryName(2);
+        fixture.publish(temporary, "prolongs the hold");
+        connect(fixture.restartWith(RetentionHoldState::withHold));
+        fixture.create("news", 1);
+        subscribe(3, "s");
+
+        passMinutes(61);
+
+        assertThat(fixture.broker().groups().names()).containsExactly(temporary);
     }
 }

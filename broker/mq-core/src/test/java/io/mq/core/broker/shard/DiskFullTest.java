@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
-import io.mq.core.command.CommitOffsetCommand;
-import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.DiskFullException;

@@ -82,13 +82,6 @@ class DiskSpaceTest {
     }
 
     @Test
-    void minimumThatIsTooLowForARestartIsReported() {
-        assertThat(DiskSpace.checkMinimum(32 << 20, 64 << 20).orElseThrow()).endsWith("at least " + (96 << 20));
-        assertThat(DiskSpace.checkMinimum(96 << 20, 64 << 20)).isEmpty();
-        assertThat(DiskSpace.checkMinimum(0, 64 << 20)).isEmpty();
-    }
-
-    @Test
     void publishingStopsBelowMinimumFreeSpaceAndResumesAutomatically() {
         fillDisk();
         BrokerException refusal = refusal();

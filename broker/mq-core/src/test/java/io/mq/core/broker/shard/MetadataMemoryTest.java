@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.ProducerOpenRequest;
-import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;

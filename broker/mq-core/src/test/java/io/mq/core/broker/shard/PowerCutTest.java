@@ -6,7 +6,7 @@ import io.mq.batch.Seeds;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.table.StateImage;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.command.CreateTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

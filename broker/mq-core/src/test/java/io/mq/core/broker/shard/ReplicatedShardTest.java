@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.checkpoint.IncomingSnapshot;
+import io.mq.core.checkpoint.IncomingRaftSnapshot;
 import io.mq.core.checkpoint.OutgoingSnapshot;
-import io.mq.core.checkpoint.SnapshotTransfer;
+import io.mq.core.checkpoint.RaftSnapshotTransfer;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
@@ -17,7 +17,7 @@ import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
-import io.mq.core.state.StateImage;
+import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,8 +30,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs three replicas of a shard on a simulated Raft log, with random events: leader changes, lagging replicas,
@@ -45,7 +47,7 @@ class ReplicatedShardTest {
     private static final int REPLICAS = 3;
     private static final int STEPS = 12;
     private static final int RECORDS_EACH_STEP = 12;
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 2000;
 
     /** The data that survived a power failure. */
     private record Remains(SimulatedDisk disk, StateImage checkpoint) {}
@@ -125,12 +127,12 @@ class ReplicatedShardTest {
         /** Installs the other replica's last checkpoint as a snapshot, if it is ahead of this replica. */
         void install(Replica other, Random random) throws IOException {
             try (OutgoingSnapshot sent = other.fixture.data().checkpointer().openSnapshot()) {
-                IncomingSnapshot received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
+                IncomingRaftSnapshot received = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
                 if (random.nextBoolean()) {
                     // Take a checkpoint on the sender and fetch again, to check that a checkpoint does not delete the
                     // files of an open snapshot.
                     other.fixture.data().checkpoint();
-                    received = SnapshotTransfer.fetch(sent, fixture.directory(), random);
+                    received = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
                 }
                 LogPosition installed = installOrFetchAgain(sent, received, random);
                 if (random.nextBoolean()) {
@@ -143,12 +145,12 @@ class ReplicatedShardTest {
          * Installs a snapshot, and fetches it again if it is corrupt. A fetch reuses the files of an earlier attempt,
          * which a power failure may have left incomplete.
          */
-        private LogPosition installOrFetchAgain(OutgoingSnapshot sent, IncomingSnapshot received, Random random)
+        private LogPosition installOrFetchAgain(OutgoingSnapshot sent, IncomingRaftSnapshot received, Random random)
                 throws IOException {
             try {
                 return fixture.data().install(received, member.replica());
             } catch (CorruptFileException e) {
-                IncomingSnapshot again = SnapshotTransfer.fetch(sent, fixture.directory(), random);
+                IncomingRaftSnapshot again = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
                 return fixture.data().install(again, member.replica());
             }
         }
@@ -185,8 +187,9 @@ class ReplicatedShardTest {
     }
 
     @Test
-    void replicasAreIdenticalAndContainAllAcknowledgedData() {
-        Seeds.forEach(SEEDS, random -> {
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // Takes several minutes on a busy machine.
+    void replicasAreIdenticalAndContainAllAcknowledgedData() throws Exception {
+        Seeds.forEachInParallel(SEEDS, random -> {
             var unused = run(random);
         });
     }

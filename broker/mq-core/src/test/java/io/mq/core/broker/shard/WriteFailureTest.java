@@ -3,7 +3,7 @@ package io.mq.core.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.command.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
@@ -58,18 +58,25 @@ class WriteFailureTest {
                 failedFile = path;
                 throw new IOException("Input/output error");
             }
-            if (ON_CONTENT.contains(failed) && ON_CONTENT.contains(operation) && path.equals(failedFile)) {
+            if (ON_CONTENT.contains(failed)
+                    && ON_CONTENT.contains(operation)
+                    && path.equals(failedFile)
+                    && !isIndexWrite()) {
                 retries.add(operation + " of " + path);
             }
         }
 
         /**
          * Returns whether the injected failure must stop the shard, which is the case for a failed write, fsync or
-         * truncation. Spare journal files are exempt, because they are not in use yet. A failed directory operation can
-         * simply be retried.
+         * truncation. Spare journal files are exempt, because they are not in use yet, and so are indexes, which only
+         * speed up lookups. A failed directory operation can simply be retried.
          */
         boolean isFatal() {
-            return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare");
+            return ON_CONTENT.contains(failed) && !failedFile.toString().endsWith(".spare") && !isIndexWrite();
+        }
+
+        private boolean isIndexWrite() {
+            return failed != Operation.FORCE && failedFile.toString().endsWith("index");
         }
 
         @Override

@@ -11,8 +11,8 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;
@@ -161,10 +161,8 @@ class ColdLogReadsTest extends ColdTopicFixture {
 
     @Test
     void onlyExpiredMessagesAreSkipped() {
-        Lifetime ttl = new Lifetime(Optional.of(Duration.ofSeconds(8)), Optional.empty());
-        broker().topics()
-                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl))
-                .join();
+        TopicConfig ttl = TopicConfig.DEFAULTS.with(TopicSetting.TTL, Duration.ofSeconds(8));
+        broker().topics().alter(TOPIC, 0, ttl).join();
 
         assertThat(fetch(0).join().messages())
                 .extracting(Fetched.Message::offset)

@@ -8,8 +8,8 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.LeasedBatch;
@@ -29,13 +29,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests queue groups whose messages are in evicted segments. */
 @Tag("slow")
@@ -151,10 +155,8 @@ class ColdQueueReadsTest extends ColdTopicFixture {
                 .join();
 
         // Only the read-ahead finds that this message has expired, so it has then visited the cold partitions too.
-        Lifetime ttl = new Lifetime(Optional.of(Duration.ofMinutes(1)), Optional.empty());
-        broker().topics()
-                .alter(TOPIC, 0, TopicConfig.DEFAULTS.withLifetime(ttl))
-                .join();
+        TopicConfig ttl = TopicConfig.DEFAULTS.with(TopicSetting.TTL, Duration.ofMinutes(1));
+        broker().topics().alter(TOPIC, 0, ttl).join();
         fixture.publish(TOPIC, 2, "new");
         fixture.passTime(Duration.ofMinutes(1));
         eventually(() -> assertThat(count(DeliveryState.EXPIRED)).isPositive());
@@ -172,6 +174,111 @@ class ColdQueueReadsTest extends ColdTopicFixture {
 
         repairStore();
         awaitDeadLetters();
+    }
+
+    @Test
+    void lostObjectStopsNeitherOtherDeadLettersNorRetention() throws IOException {
+        List<LeasedMessage> messages = receiveAll(1);
+        fixture.set(RetentionSettings.RETENTION.key(), "7d");
+        evict(TOPIC);
+        store.objects.remove(firstObject());
+
+        settle(messages, Action.REJECT);
+
+        eventually(
+                () -> assertThat(broker().topics().describe("t.dlq").messages()).isEqualTo(MESSAGES - 3));
+        fixture.passTime(Duration.ofDays(8));
+        eventually(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            assertThat(broker().topics().describe(TOPIC).messages()).isZero();
+        });
+    }
+
+    private String firstObject() {
+        return store.objects.keySet().stream()
+                .filter(key -> key.contains("/tier/"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void queuePassesALostObjectAndDeliversItWhenItIsBack() throws IOException {
+        evict(TOPIC);
+        String key = firstObject();
+        byte[] content = store.objects.remove(key);
+
+        while (broker().queues().statistics(GROUP).isEmpty() || count(DeliveryState.DONE) < MESSAGES - 3) {
+            settle(receive(Duration.ofSeconds(30)).join(), Action.ACK);
+        }
+        assertThat(count(DeliveryState.PARKED)).isEqualTo(3);
+        store.objects.put(key, content);
+
+        eventually(() -> {
+            fixture.passTime(Duration.ofSeconds(5));
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            assertThat(count(DeliveryState.READY)).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void objectThatIsBackBeforeTheNextRepairCostsNoDeadLetter() throws IOException {
+        List<LeasedMessage> messages = receiveAll(1);
+        fixture.set(RetentionSettings.RETENTION.key(), "7d");
+        evict(TOPIC);
+        String key = firstObject();
+        byte[] content = store.objects.remove(key);
+        settle(messages, Action.REJECT);
+        // Lets the loss be confirmed, and the repair's backoff grow.
+        AtomicInteger attempts = new AtomicInteger();
+        store.hook = (method, requested) -> attempts.addAndGet(requested.equals(key) ? 1 : 0);
+        eventually(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            fixture.passTime(Duration.ofSeconds(1));
+            assertThat(attempts).hasValueGreaterThan(8);
+        });
+
+        store.objects.put(key, content);
+        fixture.passTime(Duration.ofDays(8));
+
+        eventually(() -> assertThat(broker().tierStatus().missingObjects()).isZero());
+        eventually(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            assertThat(count(DeliveryState.DEAD))
+                    .as("the dead letters that are too new for retention")
+                    .isEqualTo(3);
+            assertThat(broker().topics().describe(TOPIC).messages()).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void wrongStoreCostsNoParkedMessage(boolean isRestarted) throws IOException {
+        settle(receiveAll(1), Action.PARK);
+        fixture.set(RetentionSettings.RETENTION.key(), "7d");
+        evict(TOPIC);
+        Map<String, byte[]> objects = Map.copyOf(store.objects);
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        store.hook = (method, key) -> {
+            if (key.endsWith("/tier/")) {
+                checked.complete(null);
+            }
+        };
+        fixture.passNanoTime(Duration.ofDays(1));
+        checked.join();
+        store.objects.clear();
+        if (isRestarted) {
+            fixture.restart();
+        }
+        fixture.passTime(Duration.ofDays(8));
+
+        eventually(() -> assertThat(broker().status().health().problems())
+                .anyMatch(problem -> problem.startsWith("retention") && problem.contains("tiered storage")));
+        fixture.passNanoTime(Duration.ofHours(1));
+        store.objects.putAll(objects);
+
+        eventually(
+                () -> assertThat(broker().topics().describe(TOPIC).messages()).isZero());
+        assertThat(count(DeliveryState.PARKED)).isEqualTo(MESSAGES);
     }
 
     @Test

@@ -4,16 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.backup.SnapshotJob;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.backup.SnapshotJobs;
+import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.queue.Trims;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -139,35 +150,171 @@ class TieringTest {
     }
 
     @Test
-    void copyStaysWhileThisNodeCannotSeeItsObject() {
+    void replacedStoreIsFilledAgainFromTheLocalCopies() {
+        upload();
+        List<String> keys = objects();
+
+        store.objects.clear();
+
+        eventually(() -> objects().equals(keys));
+    }
+
+    @Test
+    void copyThatWasEncryptedAfterItsUploadRepairsTheObject() throws IOException {
+        upload();
+        List<String> keys = objects();
+        fixture.set("mq.encryption.master-key", KEYS)
+                .set("mq.checkpoint.interval", "100ms")
+                .restart();
+        eventually(() -> fixture.broker().status().encryption().plainBytes().orElse(-1) == 0);
+
+        store.objects.keySet().removeAll(keys);
+
+        eventually(() -> objects().containsAll(keys));
+    }
+
+    @Test
+    void corruptObjectIsRepairedBeforeItsCopyIsEvicted() {
         upload();
         String key = objects().get(1);
-        byte[] object = store.objects.remove(key);
-        fixture.passTime(Duration.ofDays(1));
-        awaitProblem("cannot free local copies");
-        awaitProblem("1 objects are missing");
-        eventually(() -> localSegments().size() == 3);
+        byte[] sound = store.objects.get(key).clone();
+        store.objects.get(key)[9000] ^= 1;
 
-        store.objects.put(key, object);
+        fixture.passTime(LOCAL_RETENTION);
+
         eventually(() -> localSegments().size() == 1);
-        fixture.passTime(Duration.ofMinutes(1));
+        assertThat(store.objects.get(key)).isEqualTo(sound);
+    }
+
+    @Test
+    void objectThatCannotBeRepairedKeepsOnlyItsOwnCopy() throws IOException {
+        upload();
+        List<Path> files = localSegments();
+        store.hook = (method, key) -> {
+            if (method.equals("put")) {
+                throw new ObjectStoreException("the store is full");
+            }
+        };
+        store.objects.put(objects().get(0), new byte[100]);
+
+        fixture.passTime(LOCAL_RETENTION);
+
+        awaitProblem("the store is full");
+        eventually(() -> localSegments().equals(List.of(files.get(0), files.get(3))));
+        store.setReachable(true);
+        fixture.restart();
+        eventually(() -> localSegments().size() == 1);
         assertHealthyAndComplete();
     }
 
     @Test
-    void copyStaysWhileItsObjectIsKnownToBeTruncated() throws IOException {
+    void objectIsRepairedFromASnapshotOfItsStart() {
+        snapshot();
+        fixture.publish("t", "appended to the fourth segment");
+        fixture.publish("t", published.get(0));
+        uploadAndEvict();
+        String key = objects().get(3);
+        byte[] sound = store.objects.get(key).clone();
+        store.objects.get(key)[9000] ^= 1;
+        snapshot();
+
+        fixture.broker().snapshots().verify(Optional.empty(), true);
+
+        eventually(() -> Arrays.equals(store.objects.get(key), sound));
+    }
+
+    @Test
+    void storeWithoutAnyObjectIsMarkedUntilItHasAll() throws IOException {
+        uploadAndEvict();
+        MemoryObjectStore other = new MemoryObjectStore();
+        fixture.withObjectStore(other).restart();
+        eventually(() ->
+                other.objects.lastEntry() != null && other.objects.lastKey().endsWith("/incomplete"));
+
+        other.objects.putAll(store.objects);
+
+        eventually(() -> !other.objects.lastKey().endsWith("/incomplete"));
+    }
+
+    @Test
+    void uploadsAreFollowedByANewMarker() throws IOException {
+        fixture.set("mq.store.cleanup-interval", "1d").restart();
+        snapshot();
+        Set<String> before = Set.copyOf(store.objects.tailMap("writers/").keySet());
+
         upload();
-        String key = objects().get(0);
-        byte[] object = store.objects.put(key, new byte[100]);
-        fixture.restart();
-        awaitProblem("wrong size");
 
-        fixture.passTime(LOCAL_RETENTION);
-        awaitProblem("cannot free local copies");
-        assertThat(localSegments()).hasSize(4);
+        eventually(() -> !before.containsAll(store.objects.tailMap("writers/").keySet()));
+    }
 
-        store.objects.put(key, object);
-        eventually(() -> localSegments().size() == 1);
+    private SnapshotJob snapshot() {
+        return SnapshotJobs.finished(
+                fixture.broker().snapshots(), fixture.broker().snapshots().create(false));
+    }
+
+    @Test
+    void evictedSegmentIsRepairedFromTheSnapshotThatPruningKeeps() {
+        snapshot();
+        uploadAndEvict();
+        snapshot();
+        String key = objects().get(1);
+        byte[] sound = store.objects.get(key).clone();
+        store.objects.get(key)[9000] ^= 1;
+
+        Snapshots snapshots = fixture.broker().snapshots();
+        assertThat(SnapshotJobs.finished(snapshots, snapshots.prune(OptionalInt.of(1)))
+                        .pruned())
+                .isEmpty();
+
+        eventually(() -> Arrays.equals(store.objects.get(key), sound));
+        eventually(() -> snapshots.status().problem().isEmpty());
+    }
+
+    @Test
+    void snapshotWithoutALostSegmentIsSavedButFails() {
+        uploadAndEvict();
+        String key = objects().get(1);
+        byte[] sound = store.objects.remove(key);
+
+        SnapshotJob job = snapshot();
+
+        assertThat(job.error().orElseThrow()).hasMessageContaining("--allow-loss");
+        assertThat(store.objects).containsKey("manifests/" + job.snapshot().orElseThrow());
+        store.objects.put(key, sound);
+        eventually(() -> fixture.broker().status().health().problems().isEmpty());
+    }
+
+    @Test
+    void cloneAndOriginalDeleteNothingUntilTheConflictIsCleared() throws IOException {
+        uploadAndEvict();
+        fixture.close();
+        try (BrokerFixture clone =
+                new BrokerFixture(Path.of("/mq"), disk.afterPowerCut(Survival.NOTHING, new Random(1)))) {
+            clone.withObjectStore(store).store().replace(fixture.store().load());
+            Set<String> before = Set.copyOf(store.objects.keySet());
+            fixture.start();
+            eventually(() -> !before.containsAll(store.objects.keySet()));
+
+            clone.start();
+            for (Broker broker : List.of(clone.broker(), fixture.broker())) {
+                broker.topics().delete("t").join();
+                SnapshotJob prune = SnapshotJobs.finished(
+                        broker.snapshots(), broker.snapshots().prune(OptionalInt.empty()));
+                assertThat(prune.error().orElseThrow()).hasMessageContaining("another writer");
+            }
+            awaitProblem("another writer");
+            assertThat(objects()).hasSize(3);
+        }
+        store.objects.keySet().removeIf(key -> key.startsWith("writers/"));
+        eventually(() -> objects().isEmpty());
+    }
+
+    @Test
+    void objectBeyondTheEndOfALogShowsAnotherWriter() {
+        upload();
+        store.objects.put(objects().get(0).replace("00-1-", "04-5-"), new byte[1]);
+
+        awaitProblem("another writer");
     }
 
     @Test
@@ -180,12 +327,27 @@ class TieringTest {
     }
 
     @Test
-    void corruptSegmentIsNotUploaded() {
+    void corruptSegmentStaysLocalAndLaterOnesAreTiered() throws IOException {
+        List<Path> files = localSegments();
         disk.flipBit(localSegments().get(0), 9000);
         setLocalRetention(LOCAL_RETENTION);
         awaitProblem("cannot upload");
         assertThat(fixture.broker().tierStatus().bytes()).isZero();
         assertThat(fixture.broker().status().corruptionCount()).isPositive();
+
+        fixture.passNanoTime(Duration.ofSeconds(30));
+        fixture.passTime(LOCAL_RETENTION);
+
+        eventually(() -> localSegments().equals(List.of(files.get(0), files.get(3))));
+        assertThat(objects()).hasSize(2);
+        assertThat(snapshot().problems()).anyMatch(text -> text.contains("lacks messages"));
+        fixture.close();
+        disk.flipBit(files.get(0), 9000);
+        fixture.start();
+        assertHealthyAndComplete();
+        assertThat(snapshot().problems()).isEmpty();
+        Trims.trim(fixture.broker(), "t", 1);
+        eventually(() -> localSegments().size() == 1);
     }
 
     @Test

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.command.topic.TopicFields;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Lifetime;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.objectstore.MemoryObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,11 +39,12 @@ class LocalRetentionTest {
 
     @Test
     void changeOfOtherSettingsKeepsItAndKeepsTheReleasedEncoding() {
-        Lifetime change = new Lifetime(Optional.of(Duration.ofHours(1)), Optional.of(true));
+        TopicConfig change = TopicConfig.DEFAULTS
+                .with(TopicSetting.TTL, Duration.ofHours(1))
+                .with(TopicSetting.KEEP_UNSETTLED, true);
 
-        assertThat(TIERED.with(TopicConfig.DEFAULTS.withLifetime(change)).localRetention())
-                .contains(Duration.ZERO);
-        assertThat(change.toBytes()).hasSize(9);
+        assertThat(TIERED.with(change).localRetention()).contains(Duration.ZERO);
+        assertThat(TopicFields.extendedToBytes(change)).hasSize(9);
     }
 
     @Test

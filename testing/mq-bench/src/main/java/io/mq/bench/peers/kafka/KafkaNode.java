@@ -37,7 +37,7 @@ record KafkaNode(int id, Path directory, int port, int controllerPort) {
     private static final String CLUSTER_ID = "bXEtYmVuY2gtcGVlcnMtMQ";
 
     static Path libraries() {
-        return Path.of(System.getProperty(LIBRARIES_PROPERTY, "mq-bench-kafka/target/lib"))
+        return Path.of(System.getProperty(LIBRARIES_PROPERTY, "testing/mq-bench-kafka/target/lib"))
                 .toAbsolutePath();
     }
 

@@ -1,6 +1,6 @@
 package io.mq.bench.peers.workload;
 
-import io.mq.bench.pace.DueTime;
+import io.mq.bench.pace.FixedRate;
 import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Deliveries;
@@ -11,13 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/**
- * Measures publish-to-delivery latency at a fixed rate. Latency is measured from the time when a message should have
- * been sent. A stall that delays sending therefore counts as latency, which avoids coordinated omission.
- */
+/** Measures publish-to-delivery latency at a {@link FixedRate}. */
 class EndToEndLoad implements Load {
-
-    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** The JIT optimizes a method after up to 15,000 calls, which would take many turns at the measured rate. */
     private static final int WARM_UP_SPEED = 4;
@@ -72,10 +67,9 @@ class EndToEndLoad implements Load {
     private void publish(Publisher publisher, long messages, int perSecond, Acknowledgements acknowledgements)
             throws IOException, InterruptedException {
         byte[] payload = Payloads.random(bytes);
-        long start = System.nanoTime();
+        FixedRate sendTimes = new FixedRate(perSecond);
         for (long i = 0; i < messages; i++) {
-            long due = start + i * NANOS_PER_SECOND / perSecond;
-            DueTime.await(due);
+            long due = sendTimes.awaitNext();
             acknowledgements.check();
             publisher.publish(Payloads.withHead(payload, due));
         }

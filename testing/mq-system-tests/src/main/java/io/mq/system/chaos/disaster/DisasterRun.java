@@ -2,6 +2,7 @@ package io.mq.system.chaos.disaster;
 
 import io.grpc.StatusRuntimeException;
 import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailoverClients;
 import io.mq.testkit.cluster.Cluster;
@@ -33,7 +34,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Runs {@code mq chaos --disaster}. Each round continues on the nodes that the previous round restored. */
-public final class DisasterRun {
+public final class DisasterRun extends Campaign<DisasterReport> {
 
     /** Allows for several nodes that start on two busy cores. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -57,55 +58,82 @@ public final class DisasterRun {
     private static final int RESTORE_MILLIS = 2000;
 
     private final DisasterOptions options;
+    private final Path directory;
     private final int nodes;
     private final int shards;
-    private final long seed;
+    private final Map<String, String> settings;
+    private final TopicConfig topics;
     private final Random random;
-    private final PrintStream progress;
     private final Map<String, Long> counts = new TreeMap<>();
     private final List<String> findings = new ArrayList<>();
     private Cluster cluster;
     private RelayWorkload workload;
 
-    public DisasterRun(DisasterOptions options, int nodes, int shards, long seed, PrintStream progress) {
+    /** @param settings must include the object store and the number of shards */
+    public DisasterRun(
+            DisasterOptions options,
+            Path directory,
+            int nodes,
+            int shards,
+            Map<String, String> settings,
+            TopicConfig topics,
+            int rounds,
+            long seed,
+            PrintStream progress) {
+        super(rounds, seed, progress);
         this.options = options;
+        this.directory = directory;
         this.nodes = nodes;
         this.shards = shards;
-        this.seed = seed;
+        this.settings = settings;
+        this.topics = topics;
         this.random = new Random(new SplittableRandom(seed).nextLong());
-        this.progress = progress;
     }
 
-    /**
-     * Runs the rounds, and stops after the first one that finds a defect.
-     *
-     * @param settings must include the object store and the number of shards
-     */
-    public DisasterReport run(Path directory, Map<String, String> settings, TopicConfig topics, int rounds)
-            throws IOException, InterruptedException {
-        try (Cluster launched =
-                Cluster.launch(serverOptions(directory).with(settings), new LoopbackNetwork(), nodes, Set.of())) {
-            cluster = launched;
-            cluster.awaitReady(TIMEOUT);
-            for (int round = 0; round < rounds && findings.isEmpty(); round++) {
-                progress.printf("round %d%n", round + 1);
-                count("rounds", 1);
-                if (round % ROUNDS_PER_TOPIC == 0) {
-                    replaceTopic("disaster-" + round, topics);
-                }
-                Snapshot snapshot = loadAndDestroy();
-                restoreAndGrow(snapshot);
-                check(snapshot);
-            }
-        } catch (IOException | StuckException | StatusRuntimeException | SnapshotClient.DamageException e) {
-            findings.add("FAILED: " + e);
+    @Override
+    protected void start() throws IOException, InterruptedException, StuckException {
+        cluster = Cluster.launch(serverOptions().with(settings), new LoopbackNetwork(), nodes, Set.of());
+        closeAtEnd(cluster);
+        cluster.awaitReady(TIMEOUT);
+    }
+
+    @Override
+    protected void runRound(int number) throws IOException, InterruptedException, StuckException {
+        progress.printf("round %d%n", number);
+        count("rounds", 1);
+        if (roundsCompleted() % ROUNDS_PER_TOPIC == 0) {
+            replaceTopic("disaster-" + roundsCompleted(), topics);
         }
+        Snapshot snapshot = loadAndDestroy();
+        restoreAndGrow(snapshot);
+        check(snapshot);
+    }
+
+    @Override
+    protected boolean mustStop() {
+        return !findings.isEmpty();
+    }
+
+    @Override
+    protected boolean tryRecord(Exception failure) {
+        if (failure instanceof IOException
+                || failure instanceof StuckException
+                || failure instanceof StatusRuntimeException
+                || failure instanceof SnapshotClient.DamageException) {
+            findings.add("FAILED: " + failure);
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    protected DisasterReport report() {
         return new DisasterReport(
                 seed, counts, findings.stream().limit(FINDINGS_MAX).toList());
     }
 
     /** Uses small segments so that a light load creates many objects, and slow uploads so that faults can hit them. */
-    private ServerOptions serverOptions(Path directory) throws IOException {
+    private ServerOptions serverOptions() throws IOException {
         ServerOptions server = ServerOptions.in(directory)
                 .with("mq.storage.segment-bytes", "64KiB")
                 .with("mq.checkpoint.interval", "1s")

@@ -20,7 +20,7 @@ public final class Upgrade {
 
     /** Matches the error that an old version logs when it finds data or Raft commands from a newer version. */
     private static final Pattern REFUSAL =
-            Pattern.compile("start the newer mq that wrote it|is unknown to this version of mq");
+            Pattern.compile("start the newer mq that wrote it|start a newer version|is unknown to this version of mq");
 
     private static final long POLL_MILLIS = 200;
 

@@ -2,6 +2,7 @@ package io.mq.system.chaos.heavy;
 
 import com.google.gson.FieldNamingPolicy;
 import com.google.gson.GsonBuilder;
+import io.mq.system.chaos.campaign.Report;
 import java.util.List;
 
 /**
@@ -18,17 +19,20 @@ public record HeavyReport(
         long longestStallMillis,
         List<String> findings,
         List<String> operations,
-        String logs) {
+        String logs)
+        implements Report {
 
     /** Returns the seed of a round. To reproduce that round, start a new run with this seed. */
     static long seedOfRound(long seed, int round) {
         return seed + round - 1;
     }
 
+    @Override
     public boolean isGood() {
         return findings.isEmpty();
     }
 
+    @Override
     public String toJson() {
         return new GsonBuilder()
                 .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
@@ -37,6 +41,7 @@ public record HeavyReport(
                 .toJson(this);
     }
 
+    @Override
     public String toText() {
         if (isGood()) {
             return "%d clean rounds with seed %d: %d acknowledgements checked, longest bystander delay %d ms"

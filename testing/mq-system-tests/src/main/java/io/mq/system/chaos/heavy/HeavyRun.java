@@ -1,6 +1,7 @@
 package io.mq.system.chaos.heavy;
 
 import io.mq.proto.TopicConfig;
+import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.heavy.Round.Finding;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
  * Runs {@code mq chaos --heavy} on one node or on a cluster. Each round applies heavy load, kills a node with SIGKILL,
  * restarts it, and checks the acknowledged data.
  */
-public final class HeavyRun {
+public final class HeavyRun extends Campaign<HeavyReport> {
 
     private static final int OPERATIONS_PER_ROUND = 3;
     private static final int DELETING_THREADS = 8;
@@ -58,7 +59,6 @@ public final class HeavyRun {
     private final int nodes;
     private final Map<String, String> settings;
     private final TopicConfig topicDefaults;
-    private final PrintStream progress;
 
     /**
      * The applications of the previous round. Their data is kept for one more round, so that it must survive a second
@@ -72,6 +72,12 @@ public final class HeavyRun {
      */
     private final Queue<Consumer<Api>> deletions = new ConcurrentLinkedQueue<>();
 
+    private List<Operation> operations;
+    private Cluster cluster;
+
+    /** Holds the findings of the latest round, or those of the start before the first round. */
+    private Round latest;
+
     private long promisesChecked;
     private Duration longestStall = Duration.ZERO;
 
@@ -81,18 +87,20 @@ public final class HeavyRun {
             int nodes,
             Map<String, String> settings,
             TopicConfig topicDefaults,
+            int rounds,
+            long seed,
             PrintStream progress) {
+        super(rounds, seed, progress);
         this.options = options;
         this.directory = directory;
         this.nodes = nodes;
         this.settings = settings;
         this.topicDefaults = topicDefaults;
-        this.progress = progress;
     }
 
-    /** Runs the rounds, and stops after the first round that finds a defect. */
-    public HeavyReport run(int rounds, long seed) throws IOException, InterruptedException {
-        List<Operation> operations = possibleOperations();
+    @Override
+    protected void start() throws IOException, InterruptedException {
+        operations = possibleOperations();
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         if (operations.contains(Operation.FULL_DISK)) {
             features.add(Feature.DISKS);
@@ -100,24 +108,37 @@ public final class HeavyRun {
         if (ClassArchive.isWorthIt(rounds)) {
             features.add(Feature.QUICK_STARTS);
         }
-        try (Cluster cluster = Cluster.launch(serverOptions(), new LoopbackNetwork(), nodes, features)) {
-            Round round = new Round(cluster.nodes());
-            awaitReady(cluster, round);
-            int number = 0;
-            while (number < rounds && round.findings().isEmpty()) {
-                number++;
-                round = new Round(cluster.nodes());
-                runRound(cluster, round, number, operations, new RandomChoices(HeavyReport.seedOfRound(seed, number)));
-            }
-            return new HeavyReport(
-                    seed,
-                    Math.max(1, number),
-                    promisesChecked,
-                    longestStall.toMillis(),
-                    round.findings(),
-                    previous.stream().map(Application::toString).toList(),
-                    directory.toString());
+        cluster = Cluster.launch(serverOptions(), new LoopbackNetwork(), nodes, features);
+        closeAtEnd(cluster);
+        latest = new Round(cluster.nodes());
+        awaitReady(latest);
+    }
+
+    @Override
+    protected void runRound(int number) throws IOException, InterruptedException {
+        latest = new Round(cluster.nodes());
+        try {
+            killUnderLoad(latest, number, new RandomChoices(HeavyReport.seedOfRound(seed, number)));
+        } finally {
+            latest.close();
         }
+    }
+
+    @Override
+    protected boolean mustStop() {
+        return !latest.findings().isEmpty();
+    }
+
+    @Override
+    protected HeavyReport report() {
+        return new HeavyReport(
+                seed,
+                Math.max(1, roundsStarted()),
+                promisesChecked,
+                longestStall.toMillis(),
+                latest.findings(),
+                previous.stream().map(Application::toString).toList(),
+                directory.toString());
     }
 
     private List<Operation> possibleOperations() {
@@ -156,7 +177,7 @@ public final class HeavyRun {
         return options.serverJar == null ? server : server.withJar(options.serverJar);
     }
 
-    private void runRound(Cluster cluster, Round round, int number, List<Operation> operations, RandomChoices choices)
+    private void killUnderLoad(Round round, int number, RandomChoices choices)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         Node victim = choices.oneOf(cluster.nodes());
@@ -177,7 +198,7 @@ public final class HeavyRun {
         Duration stall = checkStalls(round);
         round.endByKilling(victim);
         if (round.findings().isEmpty()) {
-            restartAndCheck(cluster, round, victim, applications, operations.contains(Operation.FULL_DISK));
+            restartAndCheck(round, victim, applications, operations.contains(Operation.FULL_DISK));
         }
         previous.forEach(app -> deletions.addAll(app.deletions()));
         previous = applications;
@@ -298,8 +319,7 @@ public final class HeavyRun {
         return longest;
     }
 
-    private void restartAndCheck(
-            Cluster cluster, Round round, Node victim, List<Application> applications, boolean hasDisks)
+    private void restartAndCheck(Round round, Node victim, List<Application> applications, boolean hasDisks)
             throws IOException, InterruptedException {
         if (hasDisks) {
             for (Node node : cluster.nodes()) {
@@ -307,7 +327,7 @@ public final class HeavyRun {
             }
         }
         cluster.start(victim);
-        if (awaitReady(cluster, round)) {
+        if (awaitReady(round)) {
             try (Api api = new Api(victim)) {
                 check(round, api, previous);
                 check(round, api, applications);
@@ -334,7 +354,7 @@ public final class HeavyRun {
         }
     }
 
-    private static boolean awaitReady(Cluster cluster, Round round) throws InterruptedException {
+    private boolean awaitReady(Round round) throws InterruptedException {
         try {
             cluster.awaitReady(START_TIMEOUT);
             return true;

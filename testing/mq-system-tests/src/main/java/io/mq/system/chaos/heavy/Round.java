@@ -63,7 +63,7 @@ final class Round {
     synchronized <T extends Closeable> T register(T connection) {
         connections.add(connection);
         if (isOver) {
-            closeConnections();
+            close();
         }
         return connection;
     }
@@ -189,14 +189,15 @@ final class Round {
             isOver = true;
         }
         victim.kill();
-        closeConnections();
-        threads.shutdownNow();
+        close();
         if (!threads.awaitTermination(CLIENTS_END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("the clients did not end within " + CLIENTS_END_TIMEOUT);
         }
     }
 
-    private synchronized void closeConnections() {
+    /** Stops all clients without waiting for them. Idempotent. */
+    synchronized void close() {
+        isOver = true;
         try {
             for (Closeable connection : connections) {
                 connection.close();
@@ -204,6 +205,8 @@ final class Round {
             connections.clear();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            threads.shutdownNow();
         }
     }
 

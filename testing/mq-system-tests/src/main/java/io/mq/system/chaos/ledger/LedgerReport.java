@@ -1,6 +1,7 @@
 package io.mq.system.chaos.ledger;
 
 import com.google.gson.Gson;
+import io.mq.system.chaos.campaign.Report;
 import java.util.List;
 import java.util.Map;
 
@@ -19,16 +20,20 @@ public record LedgerReport(
         int inDoubt,
         int transfers,
         long cents,
-        List<String> problems) {
+        List<String> problems)
+        implements Report {
 
+    @Override
     public boolean isGood() {
         return problems.isEmpty();
     }
 
+    @Override
     public String toJson() {
         return new Gson().toJson(this);
     }
 
+    @Override
     public String toText() {
         return "%d rounds %s, seed %d: %d transactions interrupted, %d branches in doubt at the kills, %d transfers of %d cents%n%s"
                 .formatted(

@@ -1,5 +1,6 @@
 package io.mq.system.chaos.ledger;
 
+import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.ledger.bank.Phase;
 import io.mq.system.chaos.ledger.bank.Step;
 import io.mq.system.chaos.ledger.bank.Transfer;
@@ -38,7 +39,7 @@ import javax.transaction.xa.XAException;
  * Each round holds a transaction at every phase of every step, kills servers, and checks the recovery. Rounds do not wait
  * for the leases of killed consumers, so the final check is the one that finds missing credits.
  */
-public final class LedgerRun {
+public final class LedgerRun extends Campaign<LedgerReport> {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final long POLL_MILLIS = 200;
 
@@ -56,13 +57,14 @@ public final class LedgerRun {
         BOTH
     }
 
+    private final Path directory;
     private final int nodes;
-    private final long seed;
+    private final Map<String, String> settings;
     private final Random random;
-    private final PrintStream progress;
     private final Audit audit = new Audit();
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final Map<String, Integer> kills = new TreeMap<>();
+    private final List<String> findings = new ArrayList<>();
 
     private Cluster cluster;
     private BankServer bank;
@@ -72,11 +74,13 @@ public final class LedgerRun {
     private int interrupted;
     private int inDoubt;
 
-    public LedgerRun(int nodes, long seed, PrintStream progress) {
+    public LedgerRun(
+            Path directory, int nodes, Map<String, String> settings, int rounds, long seed, PrintStream progress) {
+        super(rounds, seed, progress);
+        this.directory = directory;
         this.nodes = nodes;
-        this.seed = seed;
+        this.settings = settings;
         this.random = new Random(seed);
-        this.progress = progress;
     }
 
     /** Returns false in an installed package, which has no stock Payara Micro. */
@@ -84,40 +88,46 @@ public final class LedgerRun {
         return Files.isDirectory(BankServer.distribution());
     }
 
-    /** Stops after the first round that finds a problem. */
-    public LedgerReport run(Path directory, Map<String, String> settings, int rounds) throws Exception {
+    @Override
+    protected void start() throws Exception {
         boolean isLong = ClassArchive.isWorthIt(rounds);
         cluster = Cluster.launch(
                 ServerOptions.in(directory).with(settings),
                 new LoopbackNetwork(),
                 nodes,
                 isLong ? Set.of(Cluster.Feature.QUICK_STARTS) : Set.of());
+        closeAtEnd(cluster);
+        closeAtEnd(callers::shutdownNow);
         List<String> brokers = cluster.nodes().stream().map(Node::grpcAddress).toList();
-        List<String> problems = new ArrayList<>();
-        int round = 0;
-        try (BankServer server = BankServer.install(directory.resolve("bank"), String.join(",", brokers));
-                Queues inspected = new Queues(brokers)) {
-            bank = server;
-            queues = inspected;
-            start(isLong);
-            while (round < rounds && problems.isEmpty()) {
-                problems.addAll(runRound(++round));
-            }
-            if (problems.isEmpty()) {
-                problems.addAll(settle());
-            }
-        } catch (TimeoutException | StuckException e) {
-            problems.add("STUCK: " + e.getMessage());
-        } finally {
-            callers.shutdownNow();
-            cluster.close();
-        }
-        long cents =
-                debits.stream().map(Transfer::parse).mapToLong(Transfer::cents).sum();
-        return new LedgerReport(seed, round, kills, interrupted, inDoubt, debits.size(), cents, problems);
+        bank = BankServer.install(directory.resolve("bank"), String.join(",", brokers));
+        closeAtEnd(bank::close);
+        queues = new Queues(brokers);
+        closeAtEnd(queues::close);
+        startBank(isLong);
     }
 
-    private void start(boolean isLong) throws Exception {
+    @Override
+    protected boolean mustStop() {
+        return !findings.isEmpty();
+    }
+
+    @Override
+    protected boolean tryRecord(Exception failure) {
+        if (failure instanceof TimeoutException || failure instanceof StuckException) {
+            findings.add("STUCK: " + failure.getMessage());
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    protected LedgerReport report() {
+        long cents =
+                debits.stream().map(Transfer::parse).mapToLong(Transfer::cents).sum();
+        return new LedgerReport(seed, roundsStarted(), kills, interrupted, inDoubt, debits.size(), cents, findings);
+    }
+
+    private void startBank(boolean isLong) throws Exception {
         if (isLong) {
             bank.launchRecordingClasses();
         } else {
@@ -147,7 +157,8 @@ public final class LedgerRun {
         }
     }
 
-    private List<String> runRound(int round) throws Exception {
+    @Override
+    protected void runRound(int round) throws Exception {
         long start = System.nanoTime();
         Victims victims = Victims.values()[(round - 1) % Victims.values().length];
         List<Future<?>> withdrawals = new ArrayList<>();
@@ -181,7 +192,7 @@ public final class LedgerRun {
         progress.printf(
                 "round %d: killed %s with %d branches in doubt; %d debits, %d credits; %.1f s%n",
                 round, killed, prepared.size(), debits.size(), credits.size(), (System.nanoTime() - start) / 1e9);
-        return audit.check(credits, debits);
+        findings.addAll(audit.check(credits, debits));
     }
 
     private List<Transfer> holdAtEveryPhase(int round, List<Future<?>> withdrawals) throws Exception {
@@ -230,7 +241,8 @@ public final class LedgerRun {
         }
     }
 
-    private List<String> settle() throws Exception {
+    @Override
+    protected void finish() throws Exception {
         // A message can be between two queues during one look, so look until the receipts are complete as well.
         List<String> problems = new ArrayList<>();
         try {
@@ -250,7 +262,7 @@ public final class LedgerRun {
                 throw e;
             }
         }
-        return problems;
+        findings.addAll(problems);
     }
 
     private Transfer newTransfer(int round, Step step, Phase phase) {

@@ -7,10 +7,8 @@ import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
 import io.mq.system.chaos.workload.Pace;
 import io.mq.system.chaos.workload.TestMessage;
-import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +32,6 @@ final class IdempotentLoadProducer implements Closeable {
     private final int partition;
     private final long seed;
     private final PartitionLedger ledger;
-    private final MqClient client;
     private final Producer producer;
     private final Thread thread = new Thread(this::send, "numbered-producer");
     private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
@@ -44,33 +41,19 @@ final class IdempotentLoadProducer implements Closeable {
     private volatile MqException failure;
 
     private IdempotentLoadProducer(
-            List<String> addresses,
-            Login login,
-            String topic,
-            int partition,
-            long seed,
-            Pace pace,
-            PartitionLedger ledger) {
+            MqClient client, String topic, int partition, long seed, Pace pace, PartitionLedger ledger) {
         this.pace = pace;
         this.partition = partition;
         this.seed = seed;
         this.ledger = ledger;
-        this.client = login.applyTo(MqClient.forAddresses(addresses)).build();
         this.producer = client.producer(
                 ProducerConfig.builder(topic).deliveryTimeout(DELIVERY_TIMEOUT).build());
     }
 
     /** Starts the client. The servers must keep their addresses across restarts. */
     static IdempotentLoadProducer start(
-            List<String> addresses,
-            Login login,
-            String topic,
-            int partition,
-            long seed,
-            Pace pace,
-            PartitionLedger ledger) {
-        IdempotentLoadProducer started =
-                new IdempotentLoadProducer(addresses, login, topic, partition, seed, pace, ledger);
+            MqClient client, String topic, int partition, long seed, Pace pace, PartitionLedger ledger) {
+        IdempotentLoadProducer started = new IdempotentLoadProducer(client, topic, partition, seed, pace, ledger);
         started.thread.start();
         return started;
     }
@@ -115,8 +98,7 @@ final class IdempotentLoadProducer implements Closeable {
     }
 
     /** Stops sending and waits for the messages in flight. The server must be running. */
-    @Override
-    public void close() {
+    void finish() {
         isClosing = true;
         try {
             thread.join();
@@ -124,6 +106,12 @@ final class IdempotentLoadProducer implements Closeable {
             Thread.currentThread().interrupt();
         }
         producer.close();
-        client.close();
+    }
+
+    /** Stops sending and fails the messages in flight. */
+    @Override
+    public void close() {
+        producer.close(Duration.ZERO);
+        finish();
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.system.chaos.log;
 
+import io.mq.client.MqClient;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.FetchOffsetsRequest;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -101,6 +103,7 @@ public final class LogWorkload implements Workload {
 
     private final List<PartitionLedger> ledgers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
+    private final List<MqClient> javaClients = new ArrayList<>();
     private final List<LogCheck> checks = new ArrayList<>();
     private final List<SerialProducer> serial = new ArrayList<>();
     private final FailedCalls failedCalls = new FailedCalls();
@@ -237,12 +240,19 @@ public final class LogWorkload implements Workload {
             addRebalancingGroups(addresses, login, findings);
             int partition = partitions.indexOf(ProducerMode.IDEMPOTENT);
             PartitionLedger ledger = ledgers.get(partition);
-            idempotent = IdempotentLoadProducer.start(addresses, login, TOPIC, partition, seed, idempotentPace, ledger);
+            idempotent = IdempotentLoadProducer.start(
+                    connect(addresses, login), TOPIC, partition, seed, idempotentPace, ledger);
         }
         idempotent.setPaused(false);
         if (groupsMustKeepUp && longLived == null) {
-            longLived = LongLivedConsumer.start(addresses, login, TOPIC, longLivedGroup);
+            longLived = LongLivedConsumer.start(connect(addresses, login), TOPIC, longLivedGroup);
         }
+    }
+
+    private MqClient connect(List<String> addresses, Login login) {
+        MqClient client = login.applyTo(MqClient.forAddresses(addresses)).build();
+        javaClients.add(client);
+        return client;
     }
 
     /**
@@ -254,7 +264,8 @@ public final class LogWorkload implements Workload {
             GroupLedger ledger = new GroupLedger("chaos-changing-" + i, partitions.size());
             List<String> rotated = new ArrayList<>(addresses);
             Collections.rotate(rotated, i);
-            rebalancing.put(ledger, RebalancingGroup.start(rotated, login, ledger, findings, new Random(seed + i)));
+            rebalancing.put(
+                    ledger, RebalancingGroup.start(connect(rotated, login), ledger, findings, new Random(seed + i)));
             if (i == 0) {
                 clients.add(new GroupConsumer(TOPIC, "subscriber", ledger, failedCalls));
             }
@@ -297,11 +308,22 @@ public final class LogWorkload implements Workload {
             longLived.failure().ifPresent(failure -> findings.lost(1, "a consumer stopped: " + failure));
         }
         if (idempotent != null) {
-            idempotent.close();
+            idempotent.finish();
             idempotent
                     .failure()
                     .ifPresent(
                             failure -> findings.lost(1, "an idempotent producer's message was not stored: " + failure));
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            Optional.ofNullable(idempotent).ifPresent(IdempotentLoadProducer::close);
+            Optional.ofNullable(longLived).ifPresent(LongLivedConsumer::close);
+            rebalancing.values().forEach(RebalancingGroup::close);
+        } finally {
+            javaClients.forEach(MqClient::close);
         }
     }
 

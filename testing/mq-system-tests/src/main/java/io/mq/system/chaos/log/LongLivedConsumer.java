@@ -5,10 +5,8 @@ import io.mq.client.ConsumerConfig;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.system.chaos.workload.GroupLedger;
-import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /** A Java consumer that is the only member of its group and runs across server restarts. */
@@ -16,7 +14,6 @@ final class LongLivedConsumer implements Closeable {
 
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final MqClient client;
     private final Consumer consumer;
     private final GroupLedger ledger;
     private final Thread thread = new Thread(this::read, "lasting-consumer");
@@ -24,16 +21,15 @@ final class LongLivedConsumer implements Closeable {
     private volatile boolean isClosing;
     private volatile MqException failure;
 
-    private LongLivedConsumer(List<String> addresses, Login login, String topic, GroupLedger ledger) {
-        this.client = login.applyTo(MqClient.forAddresses(addresses)).build();
+    private LongLivedConsumer(MqClient client, String topic, GroupLedger ledger) {
         this.consumer =
                 client.consumer(ConsumerConfig.group(ledger.group(), topic).build());
         this.ledger = ledger;
     }
 
     /** Starts the client. The servers must keep their addresses across restarts. */
-    static LongLivedConsumer start(List<String> addresses, Login login, String topic, GroupLedger ledger) {
-        LongLivedConsumer started = new LongLivedConsumer(addresses, login, topic, ledger);
+    static LongLivedConsumer start(MqClient client, String topic, GroupLedger ledger) {
+        LongLivedConsumer started = new LongLivedConsumer(client, topic, ledger);
         started.thread.start();
         return started;
     }
@@ -62,6 +58,5 @@ final class LongLivedConsumer implements Closeable {
             Thread.currentThread().interrupt();
         }
         consumer.close();
-        client.close();
     }
 }

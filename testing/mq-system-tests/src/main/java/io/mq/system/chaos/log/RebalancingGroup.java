@@ -10,7 +10,6 @@ import io.mq.client.TopicPartition;
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Workload;
-import io.mq.testkit.process.Login;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,10 +53,8 @@ final class RebalancingGroup implements Closeable {
     }
 
     /** Starts the client. The servers must keep their addresses across restarts. */
-    static RebalancingGroup start(
-            List<String> addresses, Login login, GroupLedger ledger, Findings findings, Random random) {
-        RebalancingGroup group = new RebalancingGroup(
-                login.applyTo(MqClient.forAddresses(addresses)).build(), ledger, findings);
+    static RebalancingGroup start(MqClient client, GroupLedger ledger, Findings findings, Random random) {
+        RebalancingGroup group = new RebalancingGroup(client, ledger, findings);
         group.run(() -> group.consumeFor(Long.MAX_VALUE));
         for (int i = 0; i < TRANSIENT_MEMBERS; i++) {
             group.run(() -> {
@@ -164,6 +161,5 @@ final class RebalancingGroup implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        client.close();
     }
 }

@@ -87,6 +87,12 @@ final class Mover {
         thread.start();
     }
 
+    /** Stops without waiting for the current transaction. */
+    void interrupt() {
+        stop();
+        thread.interrupt();
+    }
+
     private void run() {
         while (!isStopped) {
             try (MqClient client = clients.get()) {

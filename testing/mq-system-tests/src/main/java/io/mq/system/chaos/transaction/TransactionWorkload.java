@@ -197,6 +197,12 @@ public final class TransactionWorkload extends ReadBackWorkload {
         isDrained = true;
     }
 
+    @Override
+    public void close() {
+        movers.forEach(Mover::interrupt);
+        movers.forEach(mover -> mover.awaitEnd(STALL_TIMEOUT));
+    }
+
     /** Also waits for the groups, because an input that was moved but not acked would be moved again. */
     private boolean isIdle(Connection connection) {
         return ALL_TOPICS.stream()

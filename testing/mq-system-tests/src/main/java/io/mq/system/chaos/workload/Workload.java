@@ -9,7 +9,7 @@ import java.util.List;
  * The producers and consumers of a chaos run, with a record of what the servers acknowledged. The clients have their
  * own threads, but only the thread that drives the run calls this interface.
  */
-public interface Workload {
+public interface Workload extends AutoCloseable {
 
     /** How often a server applies retention. */
     Duration RETENTION_INTERVAL = Duration.ofMillis(300);
@@ -84,4 +84,8 @@ public interface Workload {
 
     /** Finishes all work. Call this before the last check, while the server is running. */
     void end(Connection connection, Findings findings, PrintStream progress);
+
+    /** Stops the clients that {@link #resume} started, even if no server responds. The counts stay readable. */
+    @Override
+    default void close() {}
 }

@@ -13,7 +13,7 @@ class LedgerTest {
 
     @Test
     void campaignUsesTheManualsConfiguration() throws IOException {
-        assertThat(Path.of("../docs/how-to/use-message-driven-beans.md"))
+        assertThat(Path.of("../../docs/how-to/use-message-driven-beans.md"))
                 .content(StandardCharsets.UTF_8)
                 .contains("```\n" + BankServer.commands() + "```");
     }

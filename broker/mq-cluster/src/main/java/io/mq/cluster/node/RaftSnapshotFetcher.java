@@ -1,0 +1,214 @@
+package io.mq.cluster.node;
+
+import io.mq.core.broker.shard.ShardData;
+import io.mq.core.checkpoint.IncomingRaftSnapshot;
+import io.mq.core.checkpoint.SnapshotPiece;
+import io.mq.core.command.LogPosition;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.journal.RaftLog.Replica;
+import io.mq.core.storage.ShardDirectory;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Fetches a snapshot of a shard from another node, and replaces the local data with it. Holds only one response in
+ * memory at a time. The transfer rate is limited to protect the network and the sender's disk.
+ */
+final class RaftSnapshotFetcher {
+
+    private static final Logger LOG = System.getLogger(RaftSnapshotFetcher.class.getName());
+
+    private static final int REQUEST_BYTES = 1 << 20;
+
+    /** The timeout for opening a snapshot. It is long because the sending node first takes a checkpoint. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int ATTEMPTS = 3;
+
+    /**
+     * How long to wait before reporting that a fetch has failed. The leader reacts to a failure by immediately
+     * requesting another fetch, so without this pause the fetches from an unreachable node would repeat in a tight
+     * loop.
+     */
+    static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+
+    private static final Executor AFTER_THE_PAUSE =
+            CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+    /** The leader retries at once, so an older failure means that the replica no longer needs a snapshot. */
+    private static final Duration FAILURE_SHOWN = Duration.ofSeconds(10);
+
+    private record Failure(String cause, long nanos, boolean isRepeated) {}
+
+    private final Supplier<Peers> peers;
+    private final String shard;
+    private final ShardDirectory directory;
+    private final ShardData data;
+    private final long bytesPerSecond;
+    private final LongSupplier nanoClock;
+    private final AtomicLong installed = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
+    private final AtomicLong bytesReceived = new AtomicLong();
+    private final AtomicInteger pending = new AtomicInteger();
+    private volatile Optional<Failure> lastFailure = Optional.empty();
+
+    /** @param peers supplies the connection to the other nodes; not called before the first fetch */
+    RaftSnapshotFetcher(
+            Supplier<Peers> peers,
+            String shard,
+            ShardDirectory directory,
+            ShardData data,
+            long bytesPerSecond,
+            LongSupplier nanoClock) {
+        this.peers = peers;
+        this.shard = shard;
+        this.directory = directory;
+        this.data = data;
+        this.bytesPerSecond = bytesPerSecond;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Fetches and installs a snapshot. The future completes with the snapshot's log position.
+     *
+     * @param threads the executor that runs the fetches of all shards, one at a time
+     */
+    CompletableFuture<LogPosition> fetch(String nodeId, Replica replica, Executor threads) {
+        // Make isFetching() true as soon as the fetch is queued, because that keeps the maintenance task from reopening
+        // the Raft log. A reopened log would never receive the result of this fetch.
+        pending.incrementAndGet();
+        return CompletableFuture.completedFuture(nodeId)
+                .thenApplyAsync(node -> fetchCounted(node, replica), threads)
+                .whenComplete((position, failure) -> pending.decrementAndGet())
+                .exceptionallyComposeAsync(CompletableFuture::failedFuture, AFTER_THE_PAUSE);
+    }
+
+    private LogPosition fetchCounted(String nodeId, Replica replica) {
+        try {
+            LogPosition position = fetchNow(nodeId, replica);
+            installed.incrementAndGet();
+            lastFailure = Optional.empty();
+            return position;
+        } catch (IOException | RuntimeException e) {
+            failed.incrementAndGet();
+            lastFailure = Optional.of(new Failure(e.getMessage(), nanoClock.getAsLong(), lastFailure.isPresent()));
+            LOG.log(Level.WARNING, "Could not install the snapshot from node {0}: {1}", nodeId, e.getMessage());
+            throw new CompletionException(e);
+        }
+    }
+
+    /** Returns the cause while fetches keep failing. */
+    Optional<String> problem() {
+        return lastFailure
+                .filter(Failure::isRepeated)
+                .filter(failure -> isFetching() || nanoClock.getAsLong() - failure.nanos < FAILURE_SHOWN.toNanos())
+                .map(failure ->
+                        "the replica of shard %s cannot install a Raft snapshot: %s".formatted(shard, failure.cause));
+    }
+
+    /** Returns whether a fetch is queued or running. */
+    boolean isFetching() {
+        return pending.get() > 0;
+    }
+
+    private LogPosition fetchNow(String nodeId, Replica replica) throws IOException {
+        RaftSnapshotOffer offer =
+                RaftSnapshotOffer.decode(ask(nodeId, new NodeRequest.OpenSnapshot(shard), OPEN_TIMEOUT));
+        long bytes = offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum();
+        LOG.log(Level.INFO, "Fetching a snapshot of {0} bytes from node {1}", bytes, nodeId);
+        try {
+            LogPosition position = install(nodeId, offer, replica);
+            offer.damaged().keySet().forEach(piece -> data.reportDamage(piece, "it was damaged on node " + nodeId));
+            LOG.log(Level.INFO, "Installed the snapshot from node {0}; catching up on the Raft log", nodeId);
+            return position;
+        } finally {
+            var unused = peers.get()
+                    .ask(nodeId, new NodeRequest.CloseSnapshot(shard, offer.snapshot()).encoded(), READ_TIMEOUT);
+        }
+    }
+
+    private LogPosition install(String nodeId, RaftSnapshotOffer offer, Replica replica) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            IncomingRaftSnapshot snapshot = IncomingRaftSnapshot.begin(directory, offer.pieces(), offer.damaged());
+            for (int piece = 0; piece < offer.pieces().size(); piece++) {
+                fetch(nodeId, offer, piece, snapshot);
+            }
+            try {
+                return data.install(snapshot, replica);
+            } catch (CorruptFileException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+                LOG.log(
+                        Level.WARNING,
+                        "Part of a snapshot arrived damaged and will be fetched again: {0}",
+                        e.getMessage());
+            }
+        }
+    }
+
+    private void fetch(String nodeId, RaftSnapshotOffer offer, int piece, IncomingRaftSnapshot snapshot)
+            throws IOException {
+        long bytes = offer.pieces().get(piece).bytes();
+        for (long at = snapshot.receivedBytes(piece); at < bytes; ) {
+            long startNanos = nanoClock.getAsLong();
+            byte[] read = ask(
+                    nodeId,
+                    new NodeRequest.ReadSnapshot(shard, offer.snapshot(), piece, at, REQUEST_BYTES),
+                    READ_TIMEOUT);
+            if (read.length == 0) {
+                throw new IOException("node %s sent no data for %s"
+                        .formatted(nodeId, offer.pieces().get(piece).name()));
+            }
+            snapshot.append(piece, ByteBuffer.wrap(read));
+            at += read.length;
+            bytesReceived.addAndGet(read.length);
+            long dueNanos = startNanos + TimeUnit.SECONDS.toNanos(1) * read.length / bytesPerSecond;
+            LockSupport.parkNanos(dueNanos - nanoClock.getAsLong());
+        }
+        if (bytes == 0) {
+            snapshot.append(piece, ByteBuffer.allocate(0));
+        }
+    }
+
+    // --- counters since startup, readable from any thread ---
+
+    /** Returns the number of snapshots installed. */
+    long installed() {
+        return installed.get();
+    }
+
+    long failed() {
+        return failed.get();
+    }
+
+    long bytesReceived() {
+        return bytesReceived.get();
+    }
+
+    private byte[] ask(String nodeId, NodeRequest request, Duration timeout) throws IOException {
+        try {
+            return peers.get().ask(nodeId, request.encoded(), timeout).join();
+        } catch (CompletionException e) {
+            throw new IOException(
+                    "node %s did not send its snapshot: %s"
+                            .formatted(nodeId, e.getCause().getMessage()),
+                    e.getCause());
+        }
+    }
+}

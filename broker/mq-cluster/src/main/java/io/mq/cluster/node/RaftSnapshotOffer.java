@@ -1,0 +1,48 @@
+package io.mq.cluster.node;
+
+import io.mq.core.checkpoint.SnapshotPiece;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Describes a snapshot that is open for transfer: the id to use in read requests, and the snapshot's pieces.
+ *
+ * @param damaged the first damaged offset of each piece that the sender could not repair. It is encoded last, because
+ *     versions before 0.5.0 neither send nor read it.
+ */
+record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, Long> damaged) {
+
+    byte[] encoded() {
+        return NodeRequest.bytes(out -> {
+            out.writeLong(snapshot);
+            out.writeInt(pieces.size());
+            for (SnapshotPiece piece : pieces) {
+                out.writeUTF(piece.name());
+                out.writeLong(piece.bytes());
+            }
+            out.writeInt(damaged.size());
+            for (Map.Entry<String, Long> piece : damaged.entrySet()) {
+                out.writeUTF(piece.getKey());
+                out.writeLong(piece.getValue());
+            }
+        });
+    }
+
+    static RaftSnapshotOffer decode(byte[] bytes) throws IOException {
+        DataInputStream in = NodeRequest.input(bytes);
+        long snapshot = in.readLong();
+        List<SnapshotPiece> pieces = new ArrayList<>();
+        for (int i = in.readInt(); i > 0; i--) {
+            pieces.add(new SnapshotPiece(in.readUTF(), in.readLong()));
+        }
+        Map<String, Long> damaged = new HashMap<>();
+        for (int i = in.available() > 0 ? in.readInt() : 0; i > 0; i--) {
+            damaged.put(in.readUTF(), in.readLong());
+        }
+        return new RaftSnapshotOffer(snapshot, pieces, damaged);
+    }
+}

@@ -1,0 +1,106 @@
+package io.mq.cluster.node;
+
+import io.mq.cluster.ratis.ShardReplica;
+import io.mq.core.broker.repair.SegmentCopy;
+import io.mq.core.file.BulkInput;
+import io.mq.core.message.PartitionId;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+
+/** Transfers segment files between the replicas of a shard, for repairs. Thread-safe. */
+final class ReplicaSegments implements SegmentCopy.Replicas {
+
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Peers peers;
+    private final List<ShardComponents> shards;
+    private final String ownPeerId;
+    private final long bytesPerSecond;
+
+    ReplicaSegments(Peers peers, List<ShardComponents> shards, String ownPeerId, long bytesPerSecond) {
+        this.peers = peers;
+        this.shards = shards;
+        this.ownPeerId = ownPeerId;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    static byte[] answer(ShardComponents shard, NodeRequest.ReadSegment request) throws IOException {
+        if (shard.checksums().whyDiverged().isPresent()) {
+            throw new IOException("its replica has diverged");
+        }
+        byte[] bytes = new byte[RESPONSE_BYTES_MAX];
+        ByteBuffer target = ByteBuffer.wrap(bytes);
+        Optional<SegmentLog> log = shard.data().state().logs().find(request.log());
+        if (log.isPresent()) {
+            log.get().damage().readSegment(request.baseOffset(), request.position(), target);
+        }
+        return Arrays.copyOf(bytes, target.position());
+    }
+
+    @Override
+    public List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) throws IOException {
+        ShardReplica replica = shards.get(shard).replica();
+        if (!replica.exists()) {
+            return List.of();
+        }
+        return replica.status().replicas().stream()
+                .filter(peerId -> !peerId.equals(ownPeerId))
+                .map(peerId -> new SegmentCopy(
+                        "node '%s'".formatted(ClusterIdentity.nodeOf(peerId)),
+                        baseOffset,
+                        () -> new Download(
+                                peerId, at -> new NodeRequest.ReadSegment(replica.shard(), log, baseOffset, at))))
+                .toList();
+    }
+
+    private final class Download extends BulkInput {
+
+        private final String peerId;
+        private final IntFunction<NodeRequest> requestAt;
+        private ByteBuffer received = ByteBuffer.allocate(0);
+        private int position;
+
+        Download(String peerId, IntFunction<NodeRequest> requestAt) {
+            this.peerId = peerId;
+            this.requestAt = requestAt;
+        }
+
+        @Override
+        public int read(byte[] target, int from, int length) throws IOException {
+            if (!received.hasRemaining()) {
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) * received.limit() / bytesPerSecond);
+                received = ByteBuffer.wrap(fetch());
+                position += received.limit();
+            }
+            int count = Math.min(length, received.remaining());
+            received.get(target, from, count);
+            return received.limit() == 0 ? -1 : count;
+        }
+
+        private byte[] fetch() throws IOException {
+            // A node of the same name but with another peer id has other data.
+            if (peers.present().stream().noneMatch(node -> node.peerId().equals(peerId))) {
+                throw new IOException("it is unreachable");
+            }
+            try {
+                return peers.ask(
+                                ClusterIdentity.nodeOf(peerId),
+                                requestAt.apply(position).encoded(),
+                                READ_TIMEOUT)
+                        .join();
+            } catch (CompletionException e) {
+                throw new IOException(e.getCause().getMessage(), e);
+            }
+        }
+    }
+}

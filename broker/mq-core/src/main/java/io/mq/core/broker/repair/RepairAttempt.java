@@ -1,0 +1,129 @@
+package io.mq.core.broker.repair;
+
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.message.PartitionId;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.storage.BatchEncryption;
+import io.mq.core.storage.DamagedRange;
+import io.mq.core.storage.DamagedSegment;
+import io.mq.core.task.Action;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Tries the copies of one damaged segment in turn, until no damage is left. Used once, by one thread. */
+final class RepairAttempt {
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Keeps the health report readable. */
+    private static final int FAILURES_MAX = 3;
+
+    private final DamagedSegment damaged;
+    private final BatchEncryption encryption;
+    private final Set<String> sources = new LinkedHashSet<>();
+    private final Set<String> failures = new LinkedHashSet<>();
+    private boolean isComplete = true;
+
+    RepairAttempt(DamagedSegment damaged, BatchEncryption encryption) {
+        this.damaged = damaged;
+        this.encryption = encryption;
+    }
+
+    /** Returns the places that supplied batches. */
+    Set<String> sources() {
+        return sources;
+    }
+
+    /** Returns the places that could not be used, with the causes. */
+    Set<String> failures() {
+        return failures;
+    }
+
+    /** Returns whether every place has answered. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    boolean isDone() {
+        return damaged.ranges().isEmpty();
+    }
+
+    void useReplicas(SegmentCopy.Replicas replicas, int shard, PartitionId log) {
+        attempt("the other replicas", () -> {
+            replicas.copies(shard, log, damaged.baseOffset()).forEach(this::use);
+            for (DamagedRange range : damaged.ranges()) {
+                replicas.copies(shard, log, range.from()).stream()
+                        .filter(copy -> damaged.maySplitAt(copy.baseOffset()))
+                        .forEach(this::use);
+            }
+        });
+    }
+
+    void useStore(StoredCopies store) {
+        damaged.log().tier().find(damaged.baseOffset()).map(store::of).ifPresent(this::use);
+        // Most snapshots share their objects with the previous one.
+        Set<Manifest.Segment> tried = new HashSet<>();
+        attempt("the snapshots", () -> store.snapshots().forEach(id -> useSnapshot(store, id, tried)));
+        attempt(
+                "the restored snapshot",
+                () -> store.findRestored().ifPresent(id -> useSnapshot(store, id, new HashSet<>())));
+    }
+
+    private void useSnapshot(StoredCopies store, SnapshotId id, Set<Manifest.Segment> tried) {
+        attempt("snapshot " + id, () -> {
+            for (Manifest.Segment segment : store.segments(id, damaged.file())) {
+                if (reachesDamage(segment) && tried.add(segment)) {
+                    use(store.of(id, segment));
+                }
+            }
+        });
+    }
+
+    private boolean reachesDamage(Manifest.Segment segment) {
+        return segment.isDamaged() || damaged.ranges().stream().anyMatch(range -> range.from() < segment.endOffset());
+    }
+
+    private void use(SegmentCopy copy) {
+        boolean isSameSegment = copy.baseOffset() == damaged.baseOffset();
+        if (!isSameSegment && !damaged.maySplitAt(copy.baseOffset())) {
+            return;
+        }
+        List<DamagedRange> before = damaged.ranges();
+        attempt(copy.place(), () -> {
+            try (InputStream content = new BufferedInputStream(copy.content().open(), BUFFER_BYTES)) {
+                if (isSameSegment) {
+                    damaged.patch(content, encryption);
+                } else if (content.read() >= 0) {
+                    damaged.splitAt(copy.baseOffset());
+                    damaged.survey(encryption);
+                }
+            }
+        });
+        if (isSameSegment && !damaged.ranges().equals(before)) {
+            sources.add(copy.place());
+        }
+    }
+
+    private void attempt(String place, Action action) {
+        if (isDone()) {
+            return;
+        }
+        try {
+            action.run();
+        } catch (IOException e) {
+            isComplete &= e instanceof NoSuchObjectException
+                    || e instanceof CorruptObjectException
+                    || e instanceof DamagedSegment.DamagedCopyException;
+            if (failures.size() < FAILURES_MAX) {
+                failures.add(place + ": " + e.getMessage());
+            }
+        }
+    }
+}

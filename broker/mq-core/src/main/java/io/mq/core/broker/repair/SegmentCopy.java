@@ -1,0 +1,23 @@
+package io.mq.core.broker.repair;
+
+import io.mq.core.message.PartitionId;
+import io.mq.core.objectstore.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A possible copy of a segment file. It may be damaged or incomplete, and it is empty if the place has no such segment.
+ *
+ * @param place where the copy is, such as "node 'n2'"
+ * @param content opens the copy; this and reading may block for a long time
+ */
+public record SegmentCopy(String place, long baseOffset, ObjectStore.Content content) {
+
+    /** Finds copies on the other replicas. */
+    @FunctionalInterface
+    public interface Replicas {
+
+        /** Returns a copy for each other replica of a shard, without contacting them. */
+        List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) throws IOException;
+    }
+}

@@ -1,0 +1,2 @@
+/** Repairs damaged local segments from other replicas, tiered storage and snapshots. */
+package io.mq.core.broker.repair;

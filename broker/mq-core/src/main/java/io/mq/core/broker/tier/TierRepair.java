@@ -1,0 +1,270 @@
+package io.mq.core.broker.tier;
+
+import io.mq.core.backup.Progress;
+import io.mq.core.backup.SavedCopy;
+import io.mq.core.backup.Transfers;
+import io.mq.core.broker.encryption.LogEncryption;
+import io.mq.core.broker.repair.SegmentCopy;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.encryption.Keyring;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.DiskFileInput;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.ObjectStoreException;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.storage.BatchEncryption;
+import io.mq.core.storage.DecryptedInput;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Uploads missing and corrupt tiered objects again, from a replica's copy or from a snapshot's. Every node does this
+ * without coordination, because an upload succeeds only with the checksum that is in the object's name.
+ *
+ * <p>Thread-safe, but only one thread may call {@link #repairDue}. All methods block on the store.
+ */
+public final class TierRepair {
+
+    private static final Logger LOG = System.getLogger(TierRepair.class.getName());
+    private static final Duration RETRY_DELAY_MIN = Duration.ofSeconds(1);
+
+    /** An operator who has put an object back should soon see the result. */
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(1);
+
+    private final Shards shards;
+    private final TierStore store;
+    private final TierAudit audit;
+    private final StoreWriters writers;
+    private final Keyring keyring;
+    private final BrokerPlatform platform;
+
+    /** The suspects that wait for the next retry. */
+    private final Set<TieredSegment> attempted = new HashSet<>();
+
+    private volatile SegmentCopy.Replicas replicas = (shard, log, baseOffset) -> List.of();
+
+    private long retryDelayNanos;
+    private long retryNanos;
+
+    TierRepair(
+            Shards shards,
+            TierStore store,
+            TierAudit audit,
+            StoreWriters writers,
+            Keyring keyring,
+            BrokerPlatform platform) {
+        this.shards = shards;
+        this.store = store;
+        this.audit = audit;
+        this.writers = writers;
+        this.keyring = keyring;
+        this.platform = platform;
+    }
+
+    /** Also uses the other nodes' copies. Those nodes do not read the object, so they do not notice its corruption. */
+    public void useReplicas(SegmentCopy.Replicas others) {
+        replicas = others;
+    }
+
+    /** Repairs new suspects at once, and retries the others with a backoff. */
+    void repairDue(Progress progress) throws IOException {
+        List<TieredSegment> suspects = audit.suspects();
+        boolean isRetry = attempted.isEmpty() || platform.nanoClock().getAsLong() - retryNanos >= 0;
+        if (isRetry || suspects.isEmpty()) {
+            attempted.clear();
+        }
+        try {
+            repair(suspects.stream().filter(attempted::add).toList(), progress);
+        } finally {
+            if (isRetry) {
+                long doubled = Math.max(RETRY_DELAY_MIN.toNanos(), 2 * retryDelayNanos);
+                retryDelayNanos = suspects.isEmpty() ? 0 : Math.min(RETRY_DELAY_MAX.toNanos(), doubled);
+                retryNanos = platform.nanoClock().getAsLong() + retryDelayNanos;
+            }
+        }
+    }
+
+    /** @param thread the thread that calls {@link #repairDue} */
+    CompletableFuture<Void> searchAgain(Collection<Place> records, Executor thread) {
+        List<TieredSegment> segments = records.stream()
+                .flatMap(place ->
+                        shards
+                                .state()
+                                .log(place.log())
+                                .flatMap(log -> log.tier().find(place.offset()))
+                                .stream())
+                .distinct()
+                .toList();
+        segments.forEach(audit::withdrawLoss);
+        return segments.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> retryNow(segments), thread);
+    }
+
+    private void retryNow(List<TieredSegment> segments) {
+        // A retry that was already running may have reported the loss again.
+        segments.forEach(audit::withdrawLoss);
+        try {
+            audit.checkListing();
+            repair(segments, Progress.NONE);
+        } catch (IOException e) {
+            segments.forEach(segment -> audit.failed(segment, e));
+        }
+    }
+
+    /**
+     * Repairs the objects to which a snapshot will refer, and returns those that remain lost.
+     *
+     * @param isFull whether to verify the content of every object that has a local copy
+     */
+    public Set<TieredSegment> prepareSnapshot(Collection<TieredSegment> segments, boolean isFull, Progress progress)
+            throws IOException {
+        Set<TieredSegment> doubtful = new LinkedHashSet<>(segments);
+        if (!doubtful.isEmpty()) {
+            store.list(doubtful::remove);
+        }
+        segments.stream()
+                .filter(segment ->
+                        audit.isSuspect(segment) || (isFull && findCopy(segment).isPresent()))
+                .forEach(doubtful::add);
+        doubtful.forEach(segment -> progress.expect(segment.bytes()));
+        return repair(doubtful, progress);
+    }
+
+    private Set<TieredSegment> repair(Collection<TieredSegment> segments, Progress progress) throws IOException {
+        Map<StoredObject, TieredSegment> lost = new ConcurrentHashMap<>();
+        Set<TieredSegment> postponed = ConcurrentHashMap.newKeySet();
+        Transfers.forEach(segments, segment -> {
+            boolean isTransferred = true;
+            try {
+                if (!audit.tryVerify(segment)) {
+                    lost.put(TierObjects.of(segment), segment);
+                    isTransferred = tryUploadLocalCopy(segment) || tryUploadFromReplicas(segment, postponed);
+                    if (isTransferred) {
+                        lost.remove(TierObjects.of(segment));
+                    }
+                }
+            } catch (IOException e) {
+                audit.failed(segment, e);
+            }
+            // A lost object must not use up a snapshot's transfer rate.
+            progress.expect(isTransferred ? 0 : -segment.bytes());
+            progress.advance(isTransferred ? segment.bytes() : 0);
+        });
+        for (SavedCopy copy : lost.isEmpty() ? List.<SavedCopy>of() : store.findSavedCopies(lost.values())) {
+            TieredSegment segment = lost.get(copy.tiered());
+            try {
+                if (segment != null && tryUpload(segment, copy, copy.keys().get(0))) {
+                    lost.remove(copy.tiered());
+                }
+            } catch (ObjectStoreException e) {
+                audit.failed(segment, e);
+                postponed.add(segment);
+            }
+            progress.advance(0);
+        }
+        audit.beyondRepair(lost.values().stream()
+                .filter(segment -> !postponed.contains(segment))
+                .toList());
+        return new HashSet<>(lost.values());
+    }
+
+    private Optional<Path> findCopy(TieredSegment segment) {
+        return audit.findTier(segment).flatMap(tier -> tier.findCopy(segment));
+    }
+
+    private boolean tryUploadLocalCopy(TieredSegment segment) throws IOException {
+        Optional<Path> path = findCopy(segment);
+        if (path.isEmpty() || !isShared()) {
+            return false;
+        }
+        try (DiskFile file = platform.disk().open(path.get())) {
+            // A copy that was encrypted after the upload is larger than its object.
+            boolean needsDecryption = !segment.isEncrypted() && file.size() > segment.bytes();
+            return tryUpload(
+                    segment,
+                    () -> needsDecryption
+                            ? new DecryptedInput(path.get(), file, encryptionOf(segment.partition()))
+                            : new DiskFileInput(file, 0, segment.bytes()),
+                    path.get().toString());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private BatchEncryption encryptionOf(PartitionId log) throws IOException {
+        Topic topic = shards.state().topic(log.topicId()).orElseThrow(() -> new IOException("the topic is deleted"));
+        return new LogEncryption(
+                keyring, shards.of(topic, log.partition()).state().keys(), log);
+    }
+
+    /** Without the leader's marker, the store may be a directory that is not shared. A repair would hide that. */
+    private boolean isShared() throws IOException {
+        return shards.catalog().leadership().isLeading() || writers.hasLeaderMarker();
+    }
+
+    /** @param postponed receives the segment if a replica may have a copy that cannot be used now */
+    private boolean tryUploadFromReplicas(TieredSegment segment, Set<TieredSegment> postponed) throws IOException {
+        PartitionId log = segment.partition();
+        Optional<Topic> topic = shards.state().topic(log.topicId());
+        // A local copy serves the reads, and is itself repaired from the replicas.
+        if (topic.isEmpty() || segment.isSkipped() || findCopy(segment).isPresent()) {
+            return false;
+        }
+        for (SegmentCopy copy : replicas.copies(topic.get().shardOf(log.partition()), log, segment.baseOffset())) {
+            try {
+                if (!TierObjects.of(segment).matches(copy.content())) {
+                    continue;
+                }
+                if (isShared() && tryUpload(segment, copy.content(), copy.place())) {
+                    return true;
+                }
+            } catch (IOException e) {
+                reportFailedUpload(segment, copy.place(), e);
+            }
+            postponed.add(segment);
+        }
+        return false;
+    }
+
+    /** Returns false if the source is unusable, and throws if the store fails. */
+    private boolean tryUpload(TieredSegment segment, ObjectStore.Content content, String source)
+            throws ObjectStoreException {
+        try {
+            store.upload(segment, content);
+            LOG.log(Level.WARNING, "Uploaded the lost object {0} again from {1}", segment.objectName(), source);
+            return audit.tryVerify(segment);
+        } catch (IOException e) {
+            if (e instanceof ObjectStoreException failure && !(e instanceof NoSuchObjectException)) {
+                throw failure;
+            }
+            reportFailedUpload(segment, source, e);
+            return false;
+        }
+    }
+
+    private void reportFailedUpload(TieredSegment segment, String source, IOException failure) {
+        String cause = "uploading %s from %s failed: %s".formatted(segment.objectName(), source, failure.getMessage());
+        audit.reportLost(TierObjects.of(segment), cause);
+    }
+}

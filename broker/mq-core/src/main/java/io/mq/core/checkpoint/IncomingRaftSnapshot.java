@@ -1,0 +1,270 @@
+package io.mq.core.checkpoint;
+
+import io.mq.core.file.CheckedFile;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.state.StateImageCodec;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.SegmentFile;
+import io.mq.core.storage.ShardDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Receives a snapshot from another node into a staging directory, and then installs it in place of the shard's data.
+ * The files from an interrupted transfer are kept. All replicas have identical segments, so the next attempt can resume
+ * from any sender.
+ *
+ * <h2>Durability</h2>
+ *
+ * Once {@link #accept} has returned, the installation survives a crash. {@link #finish} also runs at every startup, and
+ * completes an interrupted installation.
+ *
+ * <p>Only one thread at a time may use an instance, and that thread must not be interrupted.
+ */
+public final class IncomingRaftSnapshot {
+
+    /** The name of a marker file. It exists once all files of the snapshot have been received, verified and fsynced. */
+    private static final String COMPLETE = "complete";
+
+    /** The name of a marker file. It exists once the shard's old segments have been deleted. */
+    private static final String CLEARED = "cleared";
+
+    private static final String SEGMENTS = "topics";
+
+    private final Disk disk;
+    private final Path root;
+    private final List<SnapshotPiece> pieces;
+
+    /** The names of the pieces that the sender could not repair. */
+    private final Set<String> damaged;
+
+    private IncomingRaftSnapshot(ShardDirectory directory, List<SnapshotPiece> pieces, Set<String> damaged) {
+        this.damaged = damaged;
+        this.disk = directory.disk();
+        this.root = directory.incoming();
+        this.pieces = pieces;
+    }
+
+    /** Starts receiving a snapshot, reusing any segment data left by an interrupted transfer. */
+    public static IncomingRaftSnapshot begin(ShardDirectory directory, List<SnapshotPiece> pieces) throws IOException {
+        return begin(directory, pieces, Map.of());
+    }
+
+    /**
+     * Starts receiving a snapshot with segments of which the sender has found no sound copy. They are accepted as they
+     * are, because one lost batch must not keep a shard from being replicated.
+     *
+     * @param damaged the first damaged offset of each such piece, by name
+     * @throws IOException if the installation would delete a sound copy of damaged data
+     */
+    public static IncomingRaftSnapshot begin(
+            ShardDirectory directory, List<SnapshotPiece> pieces, Map<String, Long> damaged) throws IOException {
+        for (SnapshotPiece piece : pieces) {
+            if (damaged.containsKey(piece.name())) {
+                requireNoCopy(directory.disk(), directory.topics().resolve(piece.name()), damaged.get(piece.name()));
+            }
+        }
+        IncomingRaftSnapshot snapshot =
+                new IncomingRaftSnapshot(directory, List.copyOf(pieces), Set.copyOf(damaged.keySet()));
+        snapshot.prepare();
+        return snapshot;
+    }
+
+    private static void requireNoCopy(Disk disk, Path file, long offset) throws IOException {
+        // The sender may lack the whole next segment.
+        for (Path own : List.of(file, file.resolveSibling(NumberedFile.name(offset, ".log")))) {
+            if (SegmentFile.isIntactThrough(disk, own, offset)) {
+                throw new IOException(
+                        "%s has offset %d, which is damaged on the sender; waiting for the sender to repair it"
+                                .formatted(own, offset));
+            }
+        }
+    }
+
+    private void prepare() throws IOException {
+        disk.createDirectories(segments());
+        disk.delete(root.resolve(CLEARED));
+        disk.delete(root.resolve(SnapshotPiece.IMAGE));
+        disk.forceDirectory(root);
+        deleteUnlistedFiles();
+        for (int piece = 0; piece < pieces.size(); piece++) {
+            if (pieces.get(piece).bytes() == 0) {
+                // A restore or recovery leaves an empty segment for lost offsets. No bytes arrive to create its file.
+                append(piece, ByteBuffer.allocate(0));
+            }
+        }
+    }
+
+    private void deleteUnlistedFiles() throws IOException {
+        Map<Path, Long> parts = new HashMap<>();
+        // A damaged piece is not resumed, because no verification would reveal stale bytes in it.
+        pieces.stream()
+                .filter(piece -> !damaged.contains(piece.name()))
+                .forEach(piece -> parts.put(file(piece), piece.bytes()));
+        for (Path partition : partitions(disk, segments())) {
+            for (Path segment : disk.list(partition)) {
+                Long bytes = parts.get(segment);
+                if (bytes == null || disk.size(segment) > bytes) {
+                    disk.delete(segment);
+                }
+            }
+        }
+    }
+
+    /** Returns the partition directories under the given staging directory. */
+    private static List<Path> partitions(Disk disk, Path segments) throws IOException {
+        List<Path> partitions = new ArrayList<>();
+        for (Path topic : disk.list(segments)) {
+            partitions.addAll(disk.list(topic));
+        }
+        return partitions;
+    }
+
+    private Path segments() {
+        return root.resolve(SEGMENTS);
+    }
+
+    private Path file(SnapshotPiece piece) {
+        return piece.isImage() ? root.resolve(piece.name()) : segments().resolve(piece.name());
+    }
+
+    public List<SnapshotPiece> pieces() {
+        return pieces;
+    }
+
+    /** Returns how many bytes of a piece (one file of the snapshot) have been received so far. */
+    public long receivedBytes(int piece) throws IOException {
+        Path file = file(pieces.get(piece));
+        return disk.exists(file) ? disk.size(file) : 0;
+    }
+
+    /** Appends received bytes to a piece (one file of the snapshot). */
+    public void append(int piece, ByteBuffer bytes) throws IOException {
+        Path path = file(pieces.get(piece));
+        disk.createDirectories(path.getParent());
+        try (DiskFile file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
+            file.writeFully(bytes, file.size());
+            // Fsync each chunk. Otherwise the kernel may flush gigabytes at once and stall every other fsync on this
+            // disk.
+            file.force();
+        }
+    }
+
+    /**
+     * Verifies and fsyncs all pieces (files) of the snapshot.
+     *
+     * @return the state contained in the snapshot
+     * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again
+     */
+    StateImage check() throws IOException {
+        CorruptFileException damage = null;
+        Map<Path, Long> ends = new LinkedHashMap<>();
+        for (SnapshotPiece piece : pieces) {
+            try {
+                force(piece);
+                if (damaged.contains(piece.name())) {
+                    ends.put(file(piece), RaftSnapshotCoverage.UNKNOWN_END);
+                } else if (!piece.isImage()) {
+                    ends.put(file(piece), SegmentFile.verify(disk, file(piece)));
+                }
+            } catch (CorruptFileException e) {
+                disk.delete(file(piece));
+                damage = e;
+            }
+        }
+        if (damage != null) {
+            throw damage;
+        }
+        StateImage image = image(disk, root);
+        RaftSnapshotCoverage coverage = new RaftSnapshotCoverage(image);
+        ends.forEach(coverage::add);
+        try {
+            coverage.requireComplete();
+        } catch (CorruptFileException e) {
+            disk.delete(e.file());
+            throw e;
+        }
+        return image;
+    }
+
+    private void force(SnapshotPiece piece) throws IOException {
+        Path path = file(piece);
+        try (DiskFile file = disk.open(path)) {
+            if (file.size() != piece.bytes()) {
+                throw new IOException(
+                        "%d of %d bytes of %s have arrived".formatted(file.size(), piece.bytes(), piece.name()));
+            }
+            file.force();
+        }
+        disk.forceDirectory(path.getParent());
+    }
+
+    /**
+     * Durably marks the verified snapshot as complete. From then on this node must install the snapshot, even after a
+     * crash.
+     */
+    void accept() throws IOException {
+        disk.replace(root.resolve(COMPLETE), COMPLETE.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Deletes the received files without installing them. */
+    void discard() throws IOException {
+        disk.deleteTree(root);
+    }
+
+    private static StateImage image(Disk disk, Path root) throws IOException {
+        return CheckedFile.read(disk, root.resolve(SnapshotPiece.IMAGE), StateImageCodec::decode);
+    }
+
+    /**
+     * Installs an {@linkplain #accept accepted} snapshot in place of the shard's segments and checkpoint. Does nothing
+     * if there is no accepted snapshot. The shard's data must not be in use during this call.
+     */
+    public static void finish(ShardDirectory directory, CheckpointStore store) throws IOException {
+        Disk disk = directory.disk();
+        Path root = directory.incoming();
+        if (!isAccepted(directory)) {
+            return;
+        }
+        if (!disk.exists(root.resolve(CLEARED))) {
+            disk.deleteTree(directory.topics());
+            disk.replace(root.resolve(CLEARED), CLEARED.getBytes(StandardCharsets.UTF_8));
+        }
+        move(directory, root.resolve(SEGMENTS));
+        store.replace(image(disk, root));
+        // Delete the COMPLETE marker first. After a crash, the remaining files then count as an interrupted transfer
+        // and are not installed again.
+        disk.delete(root.resolve(COMPLETE));
+        disk.forceDirectory(root);
+        disk.deleteTree(root);
+    }
+
+    /** Returns whether an installation has begun and not finished. */
+    public static boolean isAccepted(ShardDirectory directory) throws IOException {
+        return directory.disk().exists(directory.incoming().resolve(COMPLETE));
+    }
+
+    private static void move(ShardDirectory directory, Path segments) throws IOException {
+        Disk disk = directory.disk();
+        for (Path partition : partitions(disk, segments)) {
+            Path target =
+                    directory.topics().resolve(segments.relativize(partition).toString());
+            disk.createDirectories(target);
+            for (Path segment : disk.list(partition)) {
+                disk.rename(segment, target.resolve(segment.getFileName()));
+            }
+            disk.forceDirectory(target);
+        }
+    }
+}

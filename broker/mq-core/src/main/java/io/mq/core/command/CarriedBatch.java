@@ -1,0 +1,29 @@
+package io.mq.core.command;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.message.PartitionId;
+import java.util.OptionalLong;
+
+/**
+ * A batch in a command, with the log to which it goes.
+ *
+ * @param dueAt when the messages are due, if the command schedules them
+ */
+public record CarriedBatch(Content content, PartitionId log, RecordBatch batch, OptionalLong dueAt) {
+
+    /** What the batch's records are. */
+    public enum Content {
+        /** Messages from a producer. */
+        PUBLISHED,
+        /** Dead-lettered, edited or kept messages of a queue. */
+        COPIED,
+        /** Scheduled messages that have become due. */
+        DUE,
+        /** A page of the delay index. */
+        INDEX
+    }
+
+    public CarriedBatch(Content content, PartitionId log, RecordBatch batch) {
+        this(content, log, batch, OptionalLong.empty());
+    }
+}

@@ -1,0 +1,52 @@
+package io.mq.core.command;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * The heap for metadata, as seen by a command that is about to be submitted to a shard. Each {@code reserve} method
+ * returns the bytes that it reserved, which are 0 if the shard already has the metadata.
+ *
+ * <h2>Threads</h2>
+ * Thread-safe.
+ *
+ * <h2>Failure</h2>
+ * A {@code reserve} method throws a {@link io.mq.core.error.BrokerException} if the budget is exhausted.
+ */
+public interface MetadataBudget {
+
+    long reserveTopic(String name, int partitions);
+
+    /** Reserves for a topic's growth to the given partition count. */
+    long reservePartitions(int topicId, int partitions);
+
+    long reserveProducer(long producerId);
+
+    long reserveSequences(long producerId, PartitionId partition);
+
+    long reserveGroupSettings(Optional<GroupSettings> before, GroupSettings after);
+
+    /** Returns by how many bytes storing an offset would grow the metadata. May be negative. Reserves nothing. */
+    long offsetGrowth(String group, PartitionId partition, String metadata);
+
+    /** Reserves a sum of {@link #offsetGrowth} results. */
+    long reserveOffsets(long bytes);
+
+    /** Reserves for a transaction's offsets, and for its transactor if the coordinator shard does not know it. */
+    long reserveTransaction(long transactor, String owner, Optional<Integer> coordinator, long offsetBytes);
+
+    long reserveAbort(long transactor, String owner);
+
+    long reserveConnection(String user);
+
+    long reserveClaim(Claim claim);
+
+    long reserveAccessEntry(AccessEntry.Type type, ToLongFunction<AccessPolicy> growth);
+
+    long reserveTieredSegment();
+}

@@ -1,0 +1,86 @@
+package io.mq.core.command.access;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.User;
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.QueueGrowth;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.command.Fields;
+import io.mq.core.message.Packer;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Creates or updates a user, a token or an access rule. Returns whether the entry is new. */
+public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
+
+    /**
+     * The size of the largest entry that mq 0.3.0 can safely store. That version's checkpoint allows 32,000 bytes per
+     * entry. 300 of those are reserved for a password hash, which a later command may add to a user's entry.
+     */
+    private static final int SMALL_BYTES_MAX = 31_700;
+
+    /**
+     * A precondition on whether the entry already exists. The command is refused if it is not met. Stored by ordinal.
+     */
+    public enum Expected {
+        ANYTHING,
+        NOTHING,
+        /** The entry must exist. The command updates only the fields that it contains. */
+        SOMETHING
+    }
+
+    @Override
+    public CommandType type() {
+        return entry.fieldBytes().length > SMALL_BYTES_MAX
+                ? CommandType.PUT_LARGE_ACCESS_ENTRY
+                : CommandType.PUT_ACCESS_ENTRY;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                budget -> budget.reserveAccessEntry(entry.key().type(), this::heapGrowth),
+                QueueGrowth.NONE,
+                Reserve.IF_SMALL,
+                OptionalLong.empty());
+    }
+
+    @Override
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
+    public void pack(Packer out) {
+        out.addInt8((byte) expected.ordinal());
+        AccessKeys.put(out, entry.key());
+        byte[] fields = entry.fieldBytes();
+        Fields.put(out, fields);
+    }
+
+    /**
+     * Returns by how many heap bytes this command would grow the access policy, for the check against the memory limit.
+     * Returns 0 for an administrator created by {@code mq secure}, so that this user can be created even at the limit.
+     */
+    private long heapGrowth(AccessPolicy policy) {
+        if (entry.key().type() == AccessEntry.Type.USER
+                && !User.of(entry).origin().isEmpty()) {
+            return 0;
+        }
+        Optional<AccessEntry> before = policy.find(entry.key());
+        AccessEntry after = expected == Expected.SOMETHING
+                ? before.map(present -> present.with(entry)).orElse(entry)
+                : entry;
+        return after.heapBytes() - before.map(AccessEntry::heapBytes).orElse(0L);
+    }
+
+    public static PutAccessEntryCommand read(ByteBuffer source) {
+        Expected expected = Expected.values()[source.get()];
+        AccessEntry.Key key = AccessKeys.read(source);
+        byte[] fields = new byte[source.getInt()];
+        source.get(fields);
+        return new PutAccessEntryCommand(AccessEntry.read(key, fields), expected);
+    }
+}

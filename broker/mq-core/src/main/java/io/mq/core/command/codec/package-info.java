@@ -1,0 +1,2 @@
+/** Encodes and decodes the commands of all subjects. */
+package io.mq.core.command.codec;

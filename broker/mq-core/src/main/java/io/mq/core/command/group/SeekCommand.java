@@ -1,0 +1,76 @@
+package io.mq.core.command.group;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.QueueGrowth;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.command.Fields;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Moves a consumer group's offsets forward or backward. Either all of the given partitions are changed or none is.
+ *
+ * @param targets for each partition, the next offset that the group will read
+ */
+public record SeekCommand(String group, Instant soughtAt, List<Target> targets)
+        implements Command<List<SeekCommand.Sought>> {
+
+    public SeekCommand {
+        targets = List.copyOf(targets);
+    }
+
+    /** A partition, and the next offset that the group will read from it. */
+    public record Target(PartitionId partition, long offset) {
+
+        void pack(Packer out) {
+            Fields.put(out, partition);
+            out.addInt64(offset);
+        }
+
+        static Target read(ByteBuffer source) {
+            return new Target(Fields.partition(source), source.getLong());
+        }
+    }
+
+    /**
+     * The result of a seek, or of its dry run, in one partition.
+     *
+     * @param before the previously committed offset, if any
+     * @param offset the new committed offset
+     */
+    public record Sought(int partition, OptionalLong before, long offset) {}
+
+    @Override
+    public CommandType type() {
+        return CommandType.SEEK;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                budget -> budget.reserveOffsets(targets.stream()
+                        .mapToLong(target -> budget.offsetGrowth(group, target.partition, ""))
+                        .sum()),
+                QueueGrowth.NONE,
+                Reserve.IF_SMALL,
+                OptionalLong.empty());
+    }
+
+    @Override
+    public void pack(Packer out) {
+        Fields.put(out, group);
+        Fields.put(out, soughtAt);
+        Fields.put(out, targets, each -> each.pack(out));
+    }
+
+    public static SeekCommand read(ByteBuffer source) {
+        return new SeekCommand(Fields.text(source), Fields.time(source), Fields.list(source, Target::read));
+    }
+}

@@ -1,0 +1,199 @@
+package io.mq.core.command.queue;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.MetadataCost;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Unpacker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Leases a queue's messages to workers.
+ *
+ * <p>The command first brings the queue up to date: it adds the new messages in {@code admission}, and ends the leases
+ * and retry delays that have expired. Then it leases ready messages, and returns one list of messages for each
+ * {@link LeaseDemand}. If {@code demands} is empty, only the first step happens.
+ */
+public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands)
+        implements Command<List<List<LeaseCommand.Granted>>> {
+
+    /**
+     * The new messages to add to the queue, from one offset range of the log. The command carries their metadata, so
+     * that applying it needs no disk read. Offsets that were already added to the queue are ignored, unless they
+     * were added as {@linkplain Arrival#unreadable unreadable}.
+     *
+     * @param to the end of the range, exclusive
+     * @param arrivals the messages in the range that pass the group's filter
+     */
+    public record Admission(long from, long to, List<Arrival> arrivals) {
+        public static final Admission NONE = new Admission(0, 0, List.of());
+    }
+
+    /**
+     * The metadata of a message that enters the queue.
+     *
+     * @param key a digest of the message's key, or 0 if it has no key
+     * @param ttlMillis the message's time to live, 0 if it has no TTL, or negative if it arrived expired
+     */
+    public record Arrival(long offset, long key, int bytes, long appendedAt, long ttlMillis) {
+        /**
+         * Returns one arrival for a range of messages that cannot be read. Their negated number takes the place of the
+         * size. Requires {@link FeatureLevels#RELEASE_0_5}.
+         */
+        public static Arrival unreadable(long offset, long end, long appendedAt) {
+            return new Arrival(offset, 0, (int) -Math.min(end - offset, Integer.MAX_VALUE), appendedAt, 0);
+        }
+
+        public boolean isUnreadable() {
+            return bytes < 0;
+        }
+
+        /** Returns the offset after this message or range. */
+        public long end() {
+            return offset + Math.max(1, -bytes);
+        }
+    }
+
+    /**
+     * The identity, holder and duration of a lease.
+     *
+     * @param id a random number that forms the lease token together with the message's offset
+     * @param memberId a random number shared by all leases of one worker stream
+     */
+    public record Lease(long id, long memberId, String consumerId, long millis) {
+        public void pack(Packer out) {
+            out.add(id).add(memberId).add(consumerId).add(millis);
+        }
+
+        public static Lease unpack(Unpacker in) {
+            return new Lease(in.nextLong(), in.nextLong(), in.nextText(), in.nextLong());
+        }
+    }
+
+    /**
+     * A group member's request for messages.
+     *
+     * @param held the number of messages already leased to the member
+     * @param isNewBatch whether these messages start a new delivery batch; if so, the first message may exceed
+     *     {@code bytesMax}
+     * @param takesKeyRuns whether the member may lease several messages with the same key at once
+     * @param choices the messages to lease, in order, as far as they are still available; empty for the oldest ready
+     *     messages
+     */
+    public record LeaseDemand(
+            Lease lease,
+            int messagesMax,
+            int bytesMax,
+            int held,
+            boolean isNewBatch,
+            boolean takesKeyRuns,
+            List<Choice> choices) {
+        public LeaseDemand(
+                Lease lease, int messagesMax, int bytesMax, int held, boolean isNewBatch, boolean takesKeyRuns) {
+            this(lease, messagesMax, bytesMax, held, isNewBatch, takesKeyRuns, List.of());
+        }
+
+        public LeaseDemand of(List<Choice> chosen) {
+            return new LeaseDemand(lease, messagesMax, bytesMax, held, isNewBatch, takesKeyRuns, chosen);
+        }
+    }
+
+    /**
+     * A message that the dispatcher has chosen for a member.
+     *
+     * @param predecessor the offset of the previous message with the same key, or {@link #NO_PREDECESSOR}. A blocked
+     *     message is leased only if the member holds its predecessor.
+     */
+    public record Choice(long offset, long predecessor) {
+        public static final long NO_PREDECESSOR = -1;
+    }
+
+    /**
+     * A message that has been leased to a member.
+     *
+     * @param content the location of the message's record
+     * @param heldMax the maximum number of unsettled messages that the member may have while this message is leased to
+     *     it. The limit drops each time a lease on this message expires, to isolate a poison message that crashes its
+     *     worker.
+     * @param isAlone whether the message must be delivered in a batch of its own
+     */
+    public record Granted(
+            long offset, Place content, int bytes, long appendedAt, int attempt, int heldMax, boolean isAlone) {}
+
+    @Override
+    public CommandType type() {
+        for (LeaseDemand demand : demands) {
+            if (!demand.choices.isEmpty()) {
+                return CommandType.LEASE_CHOSEN;
+            }
+        }
+        return CommandType.LEASE;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                MetadataCost.NONE,
+                costs -> costs.ofMessages(admission.arrivals().size()),
+                Reserve.ALWAYS,
+                OptionalLong.empty());
+    }
+
+    @Override
+    public void pack(Packer out) {
+        retries.pack(out.add(queue).add(now));
+        out.add(admission.from).add(admission.to);
+        out.add(admission.arrivals.size());
+        for (Arrival each : admission.arrivals) {
+            out.add(each.offset)
+                    .add(each.key)
+                    .add(each.bytes)
+                    .add(each.appendedAt)
+                    .add(each.ttlMillis);
+        }
+        out.addAll(demands, demand -> {
+            demand.lease.pack(out);
+            out.add(demand.messagesMax)
+                    .add(demand.bytesMax)
+                    .add(demand.held)
+                    .add(demand.isNewBatch)
+                    .add(demand.takesKeyRuns);
+        });
+        if (type() == CommandType.LEASE_CHOSEN) {
+            demands.forEach(demand ->
+                    out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
+        }
+    }
+
+    public static LeaseCommand unpackWithChoices(Unpacker in) {
+        LeaseCommand plain = unpack(in);
+        List<LeaseDemand> demands = new ArrayList<>();
+        for (LeaseDemand demand : plain.demands) {
+            demands.add(demand.of(in.nextList(() -> new Choice(in.nextLong(), in.nextLong()))));
+        }
+        return new LeaseCommand(plain.queue, plain.now, plain.retries, plain.admission, demands);
+    }
+
+    public static LeaseCommand unpack(Unpacker in) {
+        return new LeaseCommand(
+                in.nextQueue(),
+                in.nextLong(),
+                RetryPolicy.unpack(in),
+                new Admission(
+                        in.nextLong(),
+                        in.nextLong(),
+                        in.nextList(() ->
+                                new Arrival(in.nextLong(), in.nextLong(), in.nextInt(), in.nextLong(), in.nextLong()))),
+                in.nextList(() -> new LeaseDemand(
+                        Lease.unpack(in), in.nextInt(), in.nextInt(), in.nextInt(), in.nextFlag(), in.nextFlag())));
+    }
+}

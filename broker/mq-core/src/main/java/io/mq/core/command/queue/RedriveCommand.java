@@ -1,0 +1,65 @@
+package io.mq.core.command.queue;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandType;
+import io.mq.core.message.Packer;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Unpacker;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Controls a redrive job, which returns dead-lettered and parked messages to their queue for another delivery. Returns
+ * the number of messages that remain to be redriven in this partition.
+ *
+ * @param offsets the messages to select, or empty to select all
+ * @param perSecond the maximum number of messages per second for the whole job. Each partition gets a share of this
+ *     rate in proportion to its number of messages.
+ * @param jobMessages the number of messages that the job still has to redrive in all partitions, including those that
+ *     this command selects
+ */
+public record RedriveCommand(
+        QueueId queue, long now, Step step, Optional<List<Long>> offsets, int perSecond, int jobMessages)
+        implements Command<Integer> {
+
+    /** The operation to perform on the job. Stored by ordinal, so add new constants only at the end. */
+    public enum Step {
+        START,
+        /** Adds messages to a job that is still in progress in at least one partition. */
+        ADD,
+        STOP,
+        RESUME,
+        CANCEL
+    }
+
+    @Override
+    public CommandType type() {
+        return CommandType.REDRIVE;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return CommandTraits.BOOKKEEPING;
+    }
+
+    @Override
+    public void pack(Packer out) {
+        out.add(queue)
+                .add(now)
+                .add(step)
+                .addOptional(offsets, some -> out.addAll(some, out::add))
+                .add(perSecond)
+                .add(jobMessages);
+    }
+
+    public static RedriveCommand unpack(Unpacker in) {
+        return new RedriveCommand(
+                in.nextQueue(),
+                in.nextLong(),
+                in.nextOf(Step.values()),
+                in.nextOptional(() -> in.nextList(in::nextLong)),
+                in.nextInt(),
+                in.nextInt());
+    }
+}

@@ -1,0 +1,44 @@
+package io.mq.core.command.store;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.QueueGrowth;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.command.MetadataBudget;
+import io.mq.core.message.Packer;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Unpacker;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Records that a segment is in the object store. Returns false and does nothing unless it is the log's oldest segment
+ * that is not tiered yet. A plaintext segment is also refused once the shard uses encryption.
+ */
+public record AddTieredSegmentCommand(TieredSegment segment) implements Command<Boolean> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.ADD_TIERED_SEGMENT;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                MetadataBudget::reserveTieredSegment,
+                QueueGrowth.NONE,
+                Reserve.IF_SMALL,
+                OptionalLong.empty());
+    }
+
+    @Override
+    public void pack(Packer out) {
+        segment.pack(out);
+    }
+
+    public static AddTieredSegmentCommand unpack(Unpacker in) {
+        return new AddTieredSegmentCommand(TieredSegment.unpack(in));
+    }
+}

@@ -1,0 +1,36 @@
+package io.mq.core.command.store;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandType;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+import java.time.Duration;
+
+/**
+ * Marks the position in a shard's log at which a snapshot of several shards is taken. Returns false and does nothing if
+ * the shard has already passed a cut of this or a later {@linkplain BeginStoreEpochCommand epoch}.
+ *
+ * @param pauseMax how long a replica waits here for the other shards of its node
+ */
+public record CutCommand(long epoch, Duration pauseMax) implements Command<Boolean> {
+
+    @Override
+    public CommandType type() {
+        return CommandType.CUT;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return CommandTraits.BOOKKEEPING;
+    }
+
+    @Override
+    public void pack(Packer out) {
+        out.add(epoch).add(pauseMax);
+    }
+
+    public static CutCommand unpack(Unpacker in) {
+        return new CutCommand(in.nextLong(), in.nextDuration());
+    }
+}

@@ -1,0 +1,97 @@
+package io.mq.core.command.topic;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.QueueGrowth;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.command.Fields;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Creates a topic. If a topic with the same name, partition count and configuration exists, returns that topic.
+ *
+ * @param segmentBytes the broker's configured segment size at the time of submission
+ * @param shards the number of shards over which to spread the partitions
+ * @param isTagged whether to write the settings as {@linkplain TopicFields tagged fields} even if an older layout
+ *     holds them
+ */
+public record CreateTopicCommand(
+        String name,
+        int partitions,
+        TopicConfig config,
+        int segmentBytes,
+        Instant createdAt,
+        int shards,
+        boolean isTagged)
+        implements Command<CreateTopicCommand.Created> {
+
+    public CreateTopicCommand(
+            String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt, int shards) {
+        this(name, partitions, config, segmentBytes, createdAt, shards, false);
+    }
+
+    /** Creates a command for a topic whose partitions are all in one shard. */
+    public CreateTopicCommand(String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt) {
+        this(name, partitions, config, segmentBytes, createdAt, 1);
+    }
+
+    /** The result: the topic, and whether this command created it. */
+    public record Created(Topic topic, boolean isNew) {}
+
+    @Override
+    public CommandType type() {
+        return switch (TopicFields.Layout.of(config, isTagged)) {
+            case TAGGED -> CommandType.CREATE_TAGGED_TOPIC;
+            case DELETE_SETTLED -> CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
+            case TIERED -> CommandType.CREATE_TIERED_TOPIC;
+            case LIFETIME -> CommandType.CREATE_TOPIC_WITH_LIFETIME;
+            case BASIC -> shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
+        };
+    }
+
+    @Override
+    public int requiredLevel() {
+        return Math.max(type().level(), config.level());
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                budget -> budget.reserveTopic(name, partitions),
+                QueueGrowth.NONE,
+                Reserve.IF_SMALL,
+                OptionalLong.empty());
+    }
+
+    @Override
+    public void pack(Packer out) {
+        Fields.put(out, name);
+        out.addInt32(partitions);
+        TopicFields.put(out, config, isTagged);
+        out.addInt32(segmentBytes);
+        Fields.put(out, createdAt);
+        if (type() != CommandType.CREATE_TOPIC) {
+            out.addInt32(shards);
+        }
+    }
+
+    public static CreateTopicCommand read(ByteBuffer source) {
+        return new CreateTopicCommand(
+                Fields.text(source),
+                source.getInt(),
+                TopicConfig.unpack(new Unpacker(source)),
+                source.getInt(),
+                Fields.time(source),
+                source.getInt(),
+                true);
+    }
+}

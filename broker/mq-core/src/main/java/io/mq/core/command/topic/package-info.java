@@ -1,0 +1,2 @@
+/** The commands that create, change and delete topics. */
+package io.mq.core.command.topic;

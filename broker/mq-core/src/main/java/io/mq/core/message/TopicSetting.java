@@ -1,0 +1,160 @@
+package io.mq.core.message;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * A setting that a topic can have. Declaring a setting here is enough to have it validated, journaled, checkpointed and
+ * refused below its feature level.
+ *
+ * <p>A declaration gives the tag, the feature level, the name in the REST API, the encoding, the default and the check.
+ * The tag identifies the setting in stored data, so it is never changed or reused.
+ */
+public final class TopicSetting<T> {
+
+    private record Encoding<V>(Class<V> type, BiConsumer<Packer, V> writer, Function<Unpacker, V> reader) {}
+
+    private static final Encoding<Duration> DURATION =
+            new Encoding<>(Duration.class, Packer::add, Unpacker::nextDuration);
+    private static final Encoding<Long> LONG = new Encoding<>(Long.class, Packer::add, Unpacker::nextLong);
+    private static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
+    private static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
+
+    private static final Map<Integer, TopicSetting<?>> BY_TAG = new LinkedHashMap<>();
+
+    /** The minimum time that a message is kept; {@link TopicConfig#FOREVER} for no limit. */
+    public static final TopicSetting<Duration> RETENTION =
+            declare(1, 1, "retention", DURATION, Optional.empty(), span -> requireMillis("retention", span, 1));
+
+    /** The minimum number of stored bytes that each partition keeps; {@link TopicConfig#UNLIMITED} for no limit. */
+    public static final TopicSetting<Long> RETENTION_BYTES =
+            declare(2, 1, "retentionBytes", LONG, Optional.empty(), bytes -> requirePositive("retention_bytes", bytes));
+
+    /**
+     * How long the nodes keep a segment that is also in the object store. Without it, segments are not uploaded. In a
+     * change, {@link TopicConfig#FOREVER} removes the setting.
+     */
+    public static final TopicSetting<Duration> LOCAL_RETENTION = declare(
+            3, 8, "localRetention", DURATION, Optional.empty(), span -> requireMillis("local_retention", span, 0));
+
+    /** How long a message can be delivered; zero means as long as it is stored. */
+    public static final TopicSetting<Duration> TTL = declare(
+            4,
+            6,
+            "ttl",
+            DURATION,
+            Optional.of(Duration.ZERO),
+            ttl -> ttl.isZero() ? ttl : Expiry.requireTtl("config.ttl", ttl));
+
+    /** The maximum size of a message, counting its key, payload and headers. */
+    public static final TopicSetting<Integer> MESSAGE_BYTES_MAX = declare(
+            5, 1, "messageBytesMax", INT, Optional.empty(), bytes -> requirePositive("message_bytes_max", bytes));
+
+    /** Whether retention keeps messages that a queue group has not settled. */
+    public static final TopicSetting<Boolean> KEEP_UNSETTLED = declareFlag(6, 6, "keepUnsettled");
+
+    /** Whether messages are deleted once all groups have settled or committed them. */
+    public static final TopicSetting<Boolean> DELETE_SETTLED = declareFlag(7, 8, "deleteSettled");
+
+    /** Whether a compressed batch is decompressed and validated before it is stored. */
+    public static final TopicSetting<Boolean> VALIDATE_COMPRESSED = declareFlag(8, 1, "validateCompressed");
+
+    private final int tag;
+    private final int level;
+    private final String name;
+    private final Encoding<T> encoding;
+    private final Optional<T> defaultValue;
+    private final UnaryOperator<T> check;
+
+    private TopicSetting(
+            int tag, int level, String name, Encoding<T> encoding, Optional<T> defaultValue, UnaryOperator<T> check) {
+        this.tag = tag;
+        this.level = level;
+        this.name = name;
+        this.encoding = encoding;
+        this.defaultValue = defaultValue;
+        this.check = check;
+    }
+
+    private static <T> TopicSetting<T> declare(
+            int tag, int level, String name, Encoding<T> encoding, Optional<T> defaultValue, UnaryOperator<T> check) {
+        TopicSetting<T> setting = new TopicSetting<>(tag, level, name, encoding, defaultValue, check);
+        if (BY_TAG.putIfAbsent(tag, setting) != null) {
+            throw new AssertionError("two topic settings have the tag " + tag);
+        }
+        return setting;
+    }
+
+    private static TopicSetting<Boolean> declareFlag(int tag, int level, String name) {
+        return declare(tag, level, name, FLAG, Optional.of(false), UnaryOperator.identity());
+    }
+
+    /** Returns all settings, in the order of their declarations. */
+    public static List<TopicSetting<?>> all() {
+        return List.copyOf(BY_TAG.values());
+    }
+
+    static TopicSetting<?> of(int tag) {
+        TopicSetting<?> setting = BY_TAG.get(tag);
+        if (setting == null) {
+            throw new IllegalArgumentException("topic setting %d is unknown to this version of mq".formatted(tag));
+        }
+        return setting;
+    }
+
+    int tag() {
+        return tag;
+    }
+
+    /** Returns the lowest feature level at which a topic may have this setting. */
+    public int level() {
+        return level;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Returns the default, which is empty if there is none or if the broker's configuration gives it. */
+    public Optional<T> defaultValue() {
+        return defaultValue;
+    }
+
+    T checked(T value) {
+        return check.apply(value);
+    }
+
+    T cast(Object value) {
+        return encoding.type().cast(value);
+    }
+
+    void pack(Packer out, Object value) {
+        encoding.writer().accept(out.add(tag), cast(value));
+    }
+
+    T unpackValue(Unpacker in) {
+        return encoding.reader().apply(in);
+    }
+
+    /** Truncates to milliseconds, as the journal does, so that the value is the same after a restart. */
+    private static Duration requireMillis(String field, Duration span, int millisMin) {
+        if (span.compareTo(Duration.ofMillis(millisMin)) < 0 || span.compareTo(TopicConfig.FOREVER) > 0) {
+            String min = millisMin == 0 ? "0" : millisMin + " ms";
+            throw Bounds.invalid("config." + field, "must be from " + min + " to 2^63-1 ms");
+        }
+        return Duration.ofMillis(span.toMillis());
+    }
+
+    private static <N extends Number> N requirePositive(String field, N number) {
+        if (number.longValue() <= 0) {
+            throw Bounds.invalid("config." + field, "must be positive");
+        }
+        return number;
+    }
+}

@@ -1,0 +1,299 @@
+package io.mq.core.offline;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.backup.Manifest;
+import io.mq.core.backup.Progress;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.objectstore.CorruptObjectException;
+import io.mq.core.objectstore.NoSuchObjectException;
+import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.ShardDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Restores the intact data of a snapshot that has missing or damaged objects, and reports the lost offsets. Those
+ * offsets become gaps in their logs, so the rest of the state stays valid. Thread-safe once all objects have been
+ * added.
+ */
+final class RestoreLoss {
+
+    private static final String REPORT = "restore-loss.txt";
+
+    /** Captures the topic id and the partition from a log's directory. Does not match side logs. */
+    private static final Pattern PARTITION = Pattern.compile(".*-([0-9]+)/([0-9]+)");
+
+    private final OfflineContext context;
+    private final Disk disk;
+    private final ObjectStore store;
+    private final Manifest manifest;
+    private final Set<StoredObject> objects = new HashSet<>();
+    private final Set<Gap> gaps =
+            new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
+
+    /**
+     * @param log the log's directory, which includes the topic id
+     * @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown
+     */
+    private record Gap(String log, long start, long end) {
+
+        @Override
+        public String toString() {
+            return "Lost: %s, offsets %d to %s"
+                    .formatted(
+                            log.replaceFirst("-[0-9]+/", "/"),
+                            start,
+                            end == Long.MAX_VALUE ? "the end of their segment" : Long.toString(end - 1));
+        }
+    }
+
+    RestoreLoss(StoredSnapshots snapshots, Manifest manifest) {
+        this.context = snapshots.context();
+        this.disk = context.disk();
+        this.store = snapshots.store();
+        this.manifest = manifest;
+    }
+
+    void add(Set<StoredObject> damaged) {
+        objects.addAll(damaged);
+    }
+
+    boolean includes(StoredObject object) {
+        return objects.contains(object);
+    }
+
+    boolean includesImage() {
+        return manifest.shards().stream().anyMatch(shard -> includes(shard.image()));
+    }
+
+    boolean affects(Manifest.Segment segment) {
+        return segment.parts().stream().anyMatch(this::includes);
+    }
+
+    static Path activeFile(ShardDirectory directory, StateImage image, PartitionId log) {
+        return segmentFile(
+                directory.partition(image.rows(Catalog.TOPICS).get(log.topicId()), log),
+                image.rows(Logs.LOGS).get(log).activeBase());
+    }
+
+    private static Path segmentFile(Path directory, long baseOffset) {
+        return directory.resolve(NumberedFile.name(baseOffset, ".log"));
+    }
+
+    /** Starts a new active segment wherever the old one will not have the size that the image records. */
+    List<StateImage> sealAffectedSegments(List<StateImage> images) {
+        List<StateImage> sealed = new ArrayList<>();
+        for (StateImage image : images) {
+            ShardDirectory directory = new ShardDirectory(disk, context.root(), sealed.size());
+            Set<Path> affected = manifest.shards().get(directory.shard()).segments().stream()
+                    .filter(this::affects)
+                    .map(segment -> directory.topics().resolve(segment.path()))
+                    .collect(Collectors.toSet());
+            Map<PartitionId, LogState> logs = new HashMap<>(image.rows(Logs.LOGS));
+            logs.replaceAll((id, log) -> affected.contains(activeFile(directory, image, id))
+                    ? new LogState(log.start(), log.end(), log.end(), 0, log.maxTimeMillis())
+                    : log);
+            sealed.add(image.with(Logs.LOGS, logs));
+        }
+        return sealed;
+    }
+
+    boolean isEmpty() {
+        return objects.isEmpty();
+    }
+
+    /** Adds the gaps that {@link #salvage} has left in a shard's partitions, so that they do not count as damage. */
+    StateImage recordGaps(StateImage image) {
+        List<LogGap> all = new ArrayList<>(LogGap.allOf(image));
+        for (Gap gap : gaps) {
+            Matcher name = PARTITION.matcher(gap.log);
+            if (name.matches() && gap.end != Long.MAX_VALUE) {
+                PartitionId partition =
+                        new PartitionId(Integer.parseInt(name.group(1)), Integer.parseInt(name.group(2)));
+                all.add(new LogGap(partition, gap.start, gap.end));
+            }
+        }
+        all.removeIf(gap -> !image.rows(Logs.LOGS).containsKey(gap.partition()));
+        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+        LogGap.replaceAll(numbers, all);
+        return image.with(FeatureLevel.NUMBERS, numbers);
+    }
+
+    /**
+     * Writes and fsyncs the intact batches of a segment, with a new file after each gap.
+     *
+     * @param intactParts how many parts the file already has from an interrupted restore
+     */
+    void salvage(Manifest.Segment segment, Path path, int intactParts, Progress progress) throws IOException {
+        long end = segment.isDamaged() ? Long.MAX_VALUE : segment.endOffset();
+        Path scratch = path.resolveSibling(path.getFileName() + ".part").resolve(path.getFileName());
+        disk.createDirectories(scratch.getParent());
+        if (intactParts > 0) {
+            disk.rename(path, scratch);
+        }
+        try (BatchWriter writer = new BatchWriter(path)) {
+            if (intactParts > 0) {
+                writer.moveBatches(scratch, end);
+            }
+            for (StoredObject part :
+                    segment.parts().subList(intactParts, segment.parts().size())) {
+                downloadUnverified(part, scratch);
+                writer.moveBatches(scratch, end);
+                progress.advance(part.bytes());
+            }
+            writer.skipTo(end);
+        }
+        disk.deleteTree(scratch.getParent());
+    }
+
+    /**
+     * Creates an empty file wherever a log lacks its oldest segment, because the node would not start otherwise. Version
+     * 0.4.0 took such snapshots if the node had lost that file.
+     */
+    void coverLogStarts(ShardDirectory shard, StateImage image) throws IOException {
+        Map<PartitionId, Long> tieredEnds = image.rows(Logs.TIERED).values().stream()
+                .collect(Collectors.toMap(TieredSegment::partition, TieredSegment::endOffset, Math::max));
+        for (Map.Entry<PartitionId, LogState> log : image.rows(Logs.LOGS).entrySet()) {
+            Path directory = activeFile(shard, image, log.getKey()).getParent();
+            long start = Math.max(log.getValue().start(), tieredEnds.getOrDefault(log.getKey(), 0L));
+            long oldest = disk.list(directory).stream()
+                    .mapToLong(NumberedFile::numberOf)
+                    .reduce(log.getValue().activeBase(), Math::min);
+            if (oldest > start) {
+                disk.createDirectories(directory);
+                try (BatchWriter writer = new BatchWriter(segmentFile(directory, start))) {
+                    writer.skipTo(oldest);
+                }
+                disk.forceDirectory(directory);
+            }
+        }
+    }
+
+    private void downloadUnverified(StoredObject part, Path target) throws IOException {
+        try (DiskFile file = disk.create(target)) {
+            part.download(store, manifest.id().history(), file::writeFully);
+        } catch (NoSuchObjectException | CorruptObjectException e) {
+            // Each batch has its own checksum, so the bytes that did arrive are still useful.
+        }
+    }
+
+    /** Durably writes the report into the data directory, if anything is lost. */
+    void save(StateImage catalog) throws IOException {
+        manifest.tiered()
+                .filter(this::includes)
+                .flatMap(object -> TieredSegment.parse(object.name(), object.bytes()).stream())
+                .forEach(segment -> {
+                    int topicId = segment.partition().topicId();
+                    String topic = Optional.ofNullable(
+                                    catalog.rows(Catalog.TOPICS).get(topicId))
+                            .map(Topic::name)
+                            .orElse("unknown");
+                    gaps.add(new Gap(
+                            "%s-%d/%d"
+                                    .formatted(
+                                            topic, topicId, segment.partition().partition()),
+                            segment.baseOffset(),
+                            segment.endOffset()));
+                });
+        Path report = context.root().resolve(REPORT);
+        if (gaps.isEmpty()) {
+            // An interrupted attempt may have written one.
+            disk.delete(report);
+        } else {
+            disk.replace(
+                    report,
+                    gaps.stream()
+                            .map(gap -> gap + "\n")
+                            .collect(Collectors.joining())
+                            .getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    void print() {
+        if (!gaps.isEmpty()) {
+            gaps.forEach(context.out()::println);
+            context.out()
+                    .printf(
+                            "Reading these offsets fails, so seek groups past them. The list is also in %s.%n%n",
+                            context.root().resolve(REPORT));
+        }
+    }
+
+    private final class BatchWriter implements Closeable {
+
+        private final Path directory;
+        private DiskFile file;
+        private long nextOffset;
+
+        BatchWriter(Path first) throws IOException {
+            directory = first.getParent();
+            nextOffset = NumberedFile.numberOf(first);
+            // This file may stay empty, but a log opens only if a segment file covers its start offset.
+            file = disk.create(first);
+        }
+
+        void moveBatches(Path source, long end) throws IOException {
+            var unused = SegmentSalvage.scan(disk, source, end, (batch, position) -> append(batch));
+            disk.delete(source);
+        }
+
+        void append(RecordBatch batch) {
+            if (batch.baseOffset() < nextOffset) {
+                return;
+            }
+            try {
+                if (batch.baseOffset() > nextOffset) {
+                    skipTo(batch.baseOffset());
+                    close();
+                    file = disk.create(segmentFile(directory, batch.baseOffset()));
+                }
+                file.writeFully(batch.bytes(), file.size());
+                nextOffset = batch.nextOffset();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        void skipTo(long offset) {
+            if (offset > nextOffset) {
+                gaps.add(new Gap(
+                        directory.getParent().getFileName() + "/" + directory.getFileName(), nextOffset, offset));
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (DiskFile finished = file) {
+                finished.force();
+            }
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package io.mq.core.read;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.OffsetOutOfRangeException;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+
+/**
+ * A read cache for consumers that take a few messages at a time from large batches. A batch can only be verified,
+ * decrypted and decompressed as a whole. To avoid repeating that work for each read, this class splits a large batch
+ * into small, uncompressed batches, called pieces. It caches the pieces from the requested offset on.
+ *
+ * <p>The cache has three tiers, for pieces that begin within 16 KiB, 256 KiB and 2 MiB of the requested record. Each
+ * tier evicts its own oldest pieces. With few readers, the next 2 MiB stay cached for each reader. With many readers,
+ * the last tier overflows first, so readers keep the pieces that they need soonest.
+ *
+ * <p>Thread-safe. Reads may block on the disk.
+ */
+final class BatchCache {
+
+    /** The maximum size of a piece, unless a single record is larger. */
+    private static final int PIECE_BYTES = 32 << 10;
+
+    /** A batch up to this decompressed size is not split, because it is cheap to read again. */
+    private static final int SMALL_BYTES_MAX = 128 << 10;
+
+    /**
+     * The maximum total decompressed size of the batches in one read. A read exceeds this size only if the caller asks
+     * for more, or if the first batch alone is larger.
+     */
+    private static final int DECOMPRESSED_BYTES_MAX = 512 << 10;
+
+    /** Batches above this size are split one at a time, because splitting needs twice the batch's size in memory. */
+    private static final int CONCURRENT_BYTES_MAX = 1 << 20;
+
+    /**
+     * How far before a backward reader's offset the prefetch starts. The prefetch caches up to 2 MiB from there on,
+     * which must include the reader's offset. Going back only 1 MiB leaves a margin for error, because the start is
+     * estimated from the average record size.
+     */
+    private static final int BACKWARD_BYTES = 1 << 20;
+
+    /** The heap overhead of one cached piece. */
+    private static final int PIECE_HEAP_BYTES = 200;
+
+    private final SliceDecryptor decryptor;
+    private final MemoryAccount account;
+    private final Object splittingLock = new Object();
+
+    /**
+     * The cached pieces, keyed by the location of their first record. This map and the tiers are guarded by
+     * {@code this}.
+     */
+    private final NavigableMap<Place, Piece> pieces =
+            new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+
+    private final List<Tier> tiers = List.of(new Tier(PIECE_BYTES / 2), new Tier(256 << 10), new Tier(2 << 20));
+
+    /** @param storedBase the base offset of the stored batch that the piece was split from */
+    private record Piece(Place first, long storedBase, RecordBatch batch) {
+        long heapBytes() {
+            return (long) PIECE_HEAP_BYTES + batch.sizeInBytes();
+        }
+    }
+
+    private static final class Tier {
+        /**
+         * The tier's upper bound, in bytes after the requested record. A piece goes into the first tier whose bound
+         * lies beyond the start of the piece.
+         */
+        final int distance;
+
+        final Deque<Piece> oldestFirst = new ArrayDeque<>();
+        long heapBytes;
+
+        Tier(int distance) {
+            this.distance = distance;
+        }
+    }
+
+    /** @param account the memory account whose limit is the cache size */
+    BatchCache(SliceDecryptor decryptor, MemoryAccount account) {
+        this.decryptor = decryptor;
+        this.account = account;
+    }
+
+    /**
+     * Reads from the log at the cursor. For a large batch, returns only a piece: a small batch split from it that
+     * contains the cursor's offset. Disk reads use a buffer from {@code buffers}.
+     *
+     * @param prefersWhole if true, a large batch is returned unsplit when the cursor is at its first record
+     */
+    LogSlice read(
+            PartitionId partition,
+            SegmentLog log,
+            LogCursor cursor,
+            int bytesMax,
+            IntFunction<ByteBuffer> buffers,
+            boolean prefersWhole)
+            throws IOException, OffsetOutOfRangeException {
+        Place wanted = new Place(partition, cursor.nextOffset());
+        Optional<Piece> cached = find(wanted)
+                .filter(piece -> log.start() <= wanted.offset() && wanted.offset() < log.end())
+                .filter(piece -> !prefersWhole || piece.storedBase < wanted.offset());
+        if (cached.isPresent()) {
+            return sliceOf(cached.get().batch);
+        }
+        LogSlice slice = log.read(cursor, bytesMax, buffers);
+        LogSlice small = smallBatchesOf(slice, bytesMax);
+        if (slice.isEmpty() || !small.isEmpty()) {
+            return small;
+        }
+        RecordBatch large = slice.batches().get(0);
+        if (large.count() == 1 || (prefersWhole && large.baseOffset() == wanted.offset())) {
+            return slice.first(1);
+        }
+        if (large.uncompressedSize() <= CONCURRENT_BYTES_MAX) {
+            return split(wanted, log, slice.first(1));
+        }
+        synchronized (splittingLock) {
+            cached = find(wanted);
+            return cached.isPresent() ? sliceOf(cached.get().batch) : split(wanted, log, slice.first(1));
+        }
+    }
+
+    /** Returns the cached piece that contains an offset, if there is one. Never blocks on the disk. */
+    Optional<LogSlice> findPiece(PartitionId partition, long offset) {
+        return find(new Place(partition, offset)).map(piece -> sliceOf(piece.batch));
+    }
+
+    /**
+     * Prefetches records for a reader that moves backward. If {@code stored} is a large batch that contains
+     * {@code offset}, the records just before that offset are cached.
+     */
+    void loadBefore(PartitionId partition, SegmentLog log, RecordBatch stored, long offset)
+            throws IOException, OffsetOutOfRangeException {
+        if (stored.uncompressedSize() > SMALL_BYTES_MAX
+                && stored.baseOffset() < offset
+                && offset < stored.nextOffset()) {
+            long records = (long) stored.count() * BACKWARD_BYTES / stored.uncompressedSize();
+            LogCursor cursor = new LogCursor(Math.max(stored.baseOffset(), offset - records));
+            var unused = read(partition, log, cursor, PIECE_BYTES, ByteBuffer::allocate, false);
+        }
+    }
+
+    /**
+     * Returns the batches at the start of a slice that need no splitting. Stops at the first large batch, or when the
+     * total decompressed size would exceed the limit for one read.
+     */
+    static LogSlice smallBatchesOf(LogSlice slice, int bytesMax) {
+        long rest = Math.max(bytesMax, DECOMPRESSED_BYTES_MAX);
+        int count = 0;
+        for (RecordBatch batch : slice.batches()) {
+            rest -= batch.uncompressedSize();
+            if (rest < 0 || batch.uncompressedSize() > SMALL_BYTES_MAX) {
+                break;
+            }
+            count++;
+        }
+        return slice.first(count);
+    }
+
+    /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
+    private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
+        RecordBatch batch = decryptor
+                .decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
+                .batches()
+                .get(0);
+        List<ByteBuffer> records;
+        try {
+            records = batch.records();
+        } catch (InvalidBatchException e) {
+            // Return the malformed batch unsplit. The caller will hit the same error, report it and skip the batch.
+            return stored;
+        }
+        RecordBatch first = null;
+        int from = (int) (wanted.offset() - batch.baseOffset());
+        int distance = 0;
+        for (Tier tier : tiers) {
+            while (from < records.size() && distance < tier.distance) {
+                List<ByteBuffer> run = pieceAt(records, from);
+                boolean isTooLarge = run.get(0).remaining() > tierBytes() / 2;
+                if (isTooLarge && first != null) {
+                    return sliceOf(first);
+                }
+                RecordBatch piece = BatchBuilder.partOf(batch, from, run, Compression.NONE);
+                if (!isTooLarge) {
+                    addToCache(tier, new Piece(new Place(wanted.log(), piece.baseOffset()), batch.baseOffset(), piece));
+                }
+                first = first == null ? piece : first;
+                distance += piece.sizeInBytes();
+                from += run.size();
+            }
+        }
+        return sliceOf(first);
+    }
+
+    /** Wraps a piece in a slice. The slice has no file position, because a piece is not stored in any segment. */
+    private static LogSlice sliceOf(RecordBatch piece) {
+        return new LogSlice(-1, 0, List.of(piece), piece.bytes());
+    }
+
+    private static List<ByteBuffer> pieceAt(List<ByteBuffer> records, int from) {
+        List<ByteBuffer> run = new ArrayList<>();
+        long bytes = 0;
+        for (ByteBuffer record : records.subList(from, records.size())) {
+            bytes += BatchBuilder.sizeOf(record);
+            if (bytes > PIECE_BYTES && !run.isEmpty()) {
+                break;
+            }
+            run.add(record);
+        }
+        return run;
+    }
+
+    private long tierBytes() {
+        return account.limit() / tiers.size();
+    }
+
+    private synchronized void addToCache(Tier tier, Piece piece) {
+        if (pieces.putIfAbsent(piece.first, piece) != null) {
+            return;
+        }
+        long before = tier.heapBytes;
+        tier.oldestFirst.add(piece);
+        tier.heapBytes += piece.heapBytes();
+        while (tier.heapBytes > tierBytes()) {
+            tier.heapBytes -= pieces.remove(tier.oldestFirst.remove().first).heapBytes();
+        }
+        account.charge(tier.heapBytes - before);
+    }
+
+    private synchronized Optional<Piece> find(Place place) {
+        return Optional.ofNullable(pieces.floorEntry(place))
+                .map(Map.Entry::getValue)
+                .filter(piece -> piece.first.log().equals(place.log()) && place.offset() < piece.batch.nextOffset());
+    }
+}

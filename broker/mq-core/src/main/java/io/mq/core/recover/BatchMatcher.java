@@ -1,0 +1,199 @@
+package io.mq.core.recover;
+
+import io.mq.batch.RecordBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * Determines the offsets of one log's batches in the journal. The journal does not record offsets, so when a replay is
+ * impossible they are inferred from the neighbouring batches that the segments still contain.
+ *
+ * <pre>
+ * journal    a b c d e f
+ * segments   a . . d         b and c fill the gap if their counts add up to it; e and f are appended
+ * </pre>
+ */
+final class BatchMatcher {
+
+    /** How far before the journal's oldest batch to search the segments for the original of a retried batch. */
+    private static final long RETRY_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** Batches are timestamped before they are ordered, so timestamps in a log can go backwards by this much. */
+    private static final long REORDERING_MILLIS = 1000;
+
+    private final List<Journaled> batches = new ArrayList<>();
+    private final Set<Fingerprint> idempotent = new HashSet<>();
+    private boolean hasSeenLastBatch;
+
+    /** A batch in the journal. */
+    static final class Journaled {
+        private final Fingerprint fingerprint;
+        private final long timeMillis;
+        private final boolean isApplied;
+        private long offset = -1;
+        private boolean isMissing;
+        /** Whether it belongs to an applied transaction, whose outcome the journal does not show. */
+        private boolean mayBeRefused;
+
+        private Journaled(RecordBatch batch, boolean isApplied) {
+            this.fingerprint = Fingerprint.of(batch);
+            this.timeMillis = batch.appendTimeMillis();
+            this.isApplied = isApplied;
+        }
+
+        /** Returns the base offset, or -1 if the batch does not belong in the log. */
+        long offset() {
+            return offset;
+        }
+
+        boolean isMissing() {
+            return isMissing;
+        }
+    }
+
+    /** Identifies a batch across retries, which differ in their timestamps and, if encrypted, in their bytes. */
+    private record Fingerprint(long producer, long sequenceOrTime, int count, long content) {
+
+        static Fingerprint of(RecordBatch batch) {
+            boolean hasProducer = batch.producerId() != 0;
+            if (hasProducer && batch.isEncrypted()) {
+                return new Fingerprint(batch.producerId(), batch.baseSequence(), batch.count(), batch.producerEpoch());
+            }
+            CRC32C crc = new CRC32C();
+            crc.update(batch.bytes().position(RecordBatch.HEADER_BYTES));
+            return new Fingerprint(
+                    batch.producerId(),
+                    hasProducer ? batch.baseSequence() : batch.appendTimeMillis(),
+                    batch.count(),
+                    crc.getValue());
+        }
+    }
+
+    /** @param isApplied whether the log's recorded end already accounts for the batch */
+    Journaled add(RecordBatch batch, boolean isApplied, boolean isTransactional) {
+        Journaled added = new Journaled(batch, isApplied);
+        added.mayBeRefused = isApplied && isTransactional;
+        if (batch.producerId() == 0 || idempotent.add(added.fingerprint)) {
+            batches.add(added);
+        }
+        return added;
+    }
+
+    /** Adds a large batch, of which the journal has only the header. That header has the offset. */
+    void addPlaced(RecordBatch header) {
+        Journaled placed = new Journaled(header, true);
+        placed.offset = header.baseOffset();
+        batches.add(placed);
+    }
+
+    /** Sets the offsets of the added batches. */
+    void match(LogRepair log, SegmentCopies copies) throws IOException {
+        findStored(log, copies);
+        List<Range> gaps = log.missing();
+        List<Journaled> pending = new ArrayList<>();
+        long next = log.known().start();
+        boolean hasMatch = false;
+        for (Journaled batch : batches) {
+            if (batch.offset < 0 && batch.mayBeRefused && !hasMatch) {
+                // The transaction may have been refused, and could fit a gap from before the journal by chance.
+                pending.clear();
+            } else if (batch.offset < 0) {
+                pending.add(batch);
+            } else if (batch.offset + batch.fingerprint.count > next) {
+                Range between = new Range(Math.min(next, batch.offset), batch.offset);
+                List<Journaled> accepted =
+                        pending.stream().filter(each -> !each.mayBeRefused).toList();
+                if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps))) {
+                    fillBefore(pending, batch.offset, gaps);
+                }
+                pending.clear();
+                next = batch.offset + batch.fingerprint.count;
+                hasMatch = true;
+            }
+        }
+        long end = log.known().end();
+        // Without a match, the journal may begin where the stored batches end.
+        long tailStart =
+                hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
+        boolean isAligned =
+                fill(pending, new Range(tailStart, end), gaps) || (hasMatch ? next == end : hasSeenLastBatch);
+        // An old batch that no local segment has was probably tiered or deleted by retention.
+        long timeMin = isAligned ? Long.MIN_VALUE : log.lastTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
+        place(
+                pending.stream()
+                        .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
+                        .toList(),
+                end);
+    }
+
+    private void findStored(LogRepair log, SegmentCopies copies) throws IOException {
+        Map<Fingerprint, Set<Long>> offsets = new HashMap<>();
+        Map<Fingerprint, List<Journaled>> wanted =
+                batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
+        long oldest =
+                batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
+        log.forEachBatchSince(oldest - RETRY_MILLIS, copies, stored -> {
+            Fingerprint fingerprint = Fingerprint.of(stored);
+            if (wanted.containsKey(fingerprint)) {
+                offsets.computeIfAbsent(fingerprint, first -> new TreeSet<>()).add(stored.baseOffset());
+            }
+            hasSeenLastBatch |= stored.nextOffset() == log.known().end();
+        });
+        // Identical batches published in the same millisecond share a fingerprint. If the segments have more of them
+        // than the journal, skip the earliest, which predate the journal.
+        offsets.forEach((fingerprint, found) -> {
+            Iterator<Journaled> equal = wanted.get(fingerprint).iterator();
+            found.stream()
+                    .skip(Math.max(0, found.size() - wanted.get(fingerprint).size()))
+                    .forEach(offset -> equal.next().offset = offset);
+        });
+    }
+
+    /**
+     * Assigns the offsets in {@code range} to a prefix of {@code batches}, and returns whether it did. The range must
+     * be one of the gaps, and the prefix must fill it exactly and include every applied batch.
+     */
+    private static boolean fill(List<Journaled> batches, Range range, List<Range> gaps) {
+        int used = 0;
+        long count = 0;
+        while (used < batches.size() && (count < range.count() || batches.get(used).isApplied)) {
+            count += batches.get(used++).fingerprint.count;
+        }
+        boolean fits = count == range.count() && gaps.contains(range);
+        if (fits) {
+            place(batches.subList(0, used), range.start());
+        }
+        return fits;
+    }
+
+    /** Fills a gap that ends at an offset with the last batches. The earlier ones may have been tiered or deleted. */
+    private static void fillBefore(List<Journaled> batches, long end, List<Range> gaps) {
+        long start = end;
+        for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused; first--) {
+            start -= batches.get(first).fingerprint.count;
+            if (gaps.contains(new Range(start, end))) {
+                place(batches.subList(first, batches.size()), start);
+                return;
+            }
+        }
+    }
+
+    private static void place(List<Journaled> batches, long firstOffset) {
+        long offset = firstOffset;
+        for (Journaled batch : batches) {
+            batch.offset = offset;
+            batch.isMissing = true;
+            offset += batch.fingerprint.count;
+        }
+    }
+}

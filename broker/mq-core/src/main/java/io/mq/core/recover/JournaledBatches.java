@@ -1,0 +1,104 @@
+package io.mq.core.recover;
+
+import io.mq.core.command.CarriedBatch;
+import io.mq.core.command.Command;
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.EncryptPreparedCommand;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionHeader;
+import io.mq.core.command.transaction.TransactionParts.BatchPart;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.transaction.TransactionRow;
+import io.mq.core.state.transaction.Transactions;
+import io.mq.core.state.transaction.TransactorState;
+import io.mq.core.state.transaction.Transactors;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the batches that a journal's commands append. An instance must see the commands once and in order, because a
+ * commit appends the batches of an earlier prepare, and a repeated or fenced transaction appends nothing.
+ */
+final class JournaledBatches {
+
+    private final Map<String, List<BatchPart>> prepared = new HashMap<>();
+
+    /** Each transactor's highest sequence number in the commands so far. */
+    private final Map<Long, Long> sequences = new HashMap<>();
+
+    private final StateImage image;
+
+    /** @param image the state after the applied commands */
+    JournaledBatches(StateImage image) {
+        this.image = image;
+        image.rows(Transactions.ROWS).values().stream()
+                .filter(TransactionRow::isPrepared)
+                .forEach(row -> prepared.put(row.id(), row.parts().batches()));
+    }
+
+    /** Returns the batches that the command declares, unless the outcome of a transaction decides. */
+    List<CarriedBatch> of(Command<?> command, boolean isApplied) {
+        return switch (command.type()) {
+            case TRANSACT -> transact((TransactCommand) command, isApplied);
+            case PREPARE -> prepare((PrepareCommand) command, isApplied);
+            case DECIDE -> decide((DecideCommand) command);
+            case ENCRYPT_PREPARED -> encrypt((EncryptPreparedCommand) command);
+            case ABORT -> abort((AbortCommand) command);
+            default -> command.traits().batches();
+        };
+    }
+
+    private List<CarriedBatch> transact(TransactCommand transact, boolean isApplied) {
+        return tryUseSequence(transact.header(), isApplied)
+                ? committed(transact.parts().batches(), transact.now())
+                : List.of();
+    }
+
+    private List<CarriedBatch> prepare(PrepareCommand prepare, boolean isApplied) {
+        if (tryUseSequence(prepare.header(), isApplied)) {
+            prepared.putIfAbsent(prepare.header().id(), prepare.parts().batches());
+        }
+        return List.of();
+    }
+
+    private List<CarriedBatch> decide(DecideCommand decide) {
+        List<BatchPart> parts = prepared.remove(decide.id());
+        return parts != null && decide.isCommit() ? committed(parts, decide.now()) : List.of();
+    }
+
+    private List<CarriedBatch> encrypt(EncryptPreparedCommand encrypt) {
+        encrypt.applyTo(prepared.getOrDefault(encrypt.id(), List.of()))
+                .ifPresent(parts -> prepared.put(encrypt.id(), parts));
+        return List.of();
+    }
+
+    private List<CarriedBatch> abort(AbortCommand abort) {
+        sequences.merge(abort.transactor(), abort.sequence(), Math::max);
+        return List.of();
+    }
+
+    private boolean tryUseSequence(TransactionHeader header, boolean isApplied) {
+        if (!header.isSequenced()) {
+            return true;
+        }
+        TransactorState known = image.rows(Transactors.LAST).get(header.transactor());
+        boolean isNew = header.sequence() > sequences.getOrDefault(header.transactor(), Long.MIN_VALUE)
+                && (isApplied || known == null || header.sequence() > known.sequence());
+        sequences.merge(header.transactor(), header.sequence(), Math::max);
+        return isNew;
+    }
+
+    private static List<CarriedBatch> committed(List<BatchPart> parts, long now) {
+        List<CarriedBatch> batches = new ArrayList<>();
+        for (BatchPart part : parts) {
+            CarriedBatch copy = part.copy().carried();
+            copy.batch().stampAppendTime(now);
+            batches.add(copy);
+        }
+        return batches;
+    }
+}

@@ -1,0 +1,326 @@
+package io.mq.core.recover;
+
+import io.mq.core.checkpoint.IncomingRaftSnapshot;
+import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.log.PlacedAppendCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.journal.JournalInspection;
+import io.mq.core.journal.JournalSalvage;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.ShardState;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.LogStorage;
+import io.mq.core.storage.ShardDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * One shard's state while it is being recovered. Commands are replayed up to the first gap in the journal. The commands
+ * after that gap are called <em>stranded</em>. Their results may depend on the missing commands, so only some of them
+ * can be used.
+ */
+final class ShardDraft {
+
+    /** Well below the usual limit of 1,024 files per process. */
+    private static final int OPEN_FILES_MAX = 128;
+
+    private final OverlayDisk disk;
+    private final ShardDirectory directory;
+    private final Readers readers;
+    private final Optional<UUID> cluster;
+    private final RecoveryReport report;
+
+    private Optional<Readers.Checkpoint> checkpoint = Optional.empty();
+    private StateImage image = StateImage.EMPTY;
+    private long appliedIndex;
+    private long lastIndex;
+    private boolean isComplete;
+
+    @FunctionalInterface
+    interface Step<T> {
+        void accept(T subject) throws IOException;
+    }
+
+    ShardDraft(
+            OverlayDisk disk,
+            ShardDirectory directory,
+            Readers readers,
+            Optional<UUID> cluster,
+            RecoveryReport report) {
+        this.disk = disk;
+        this.directory = directory;
+        this.readers = readers;
+        this.cluster = cluster;
+        this.report = report;
+    }
+
+    ShardDirectory directory() {
+        return directory;
+    }
+
+    int number() {
+        return directory.shard();
+    }
+
+    StateImage image() {
+        return image;
+    }
+
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Returns whether the state includes every command that this node is known to have stored. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns false if retention may have deleted segments that the state still refers to. */
+    boolean knowsLogStarts() {
+        return isComplete || hasWholeCheckpoint();
+    }
+
+    boolean hasWholeCheckpoint() {
+        return checkpoint.filter(found -> found.unreadable().isEmpty()).isPresent();
+    }
+
+    private void found(String finding) {
+        report.found("Shard %d: %s%s".formatted(number(), finding, finding.endsWith(".") ? "" : "."));
+    }
+
+    void readCheckpoint() throws IOException {
+        if (IncomingRaftSnapshot.isAccepted(directory)) {
+            throw new StartupException(
+                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    "shard %d was installing a snapshot from another node; start the node once to finish that, stop it, and run this command again. If %s is damaged, move it aside first, because the snapshot replaces it"
+                            .formatted(number(), directory.checkpoint()));
+        }
+        if (directory.diverged().read() > 0) {
+            found("this replica differed from the majority at index %d, so prefer another node or a snapshot"
+                    .formatted(directory.diverged().read()));
+        }
+        try {
+            checkpoint = readers.checkpoints().read(directory.checkpoint());
+        } catch (CorruptFileException e) {
+            found(e.finding());
+            return;
+        }
+        image = checkpoint.map(Readers.Checkpoint::image).orElse(image);
+        found(checkpoint
+                .map(read -> "the checkpoint at index %d %s"
+                        .formatted(
+                                read.image().applied().index(),
+                                read.unreadable().isEmpty()
+                                        ? "is readable"
+                                        : "has unreadable tables " + read.unreadable()))
+                .orElse("the checkpoint is missing"));
+    }
+
+    /** @param fallback an earlier state of this shard, used if the checkpoint is missing or not fully readable */
+    void replay(StateImage fallback) throws IOException {
+        image = hasWholeCheckpoint() ? image : fallback;
+        long base = image.applied().index();
+        appliedIndex = base;
+        lastIndex = Math.max(base, directory.lastCheckpoint().read());
+        change(state -> {
+            if (base == 0 && isFirstLevelUnrecorded()) {
+                apply(state, new RaiseLevelCommand(FeatureLevels.NEWEST));
+            }
+            Optional<String> damage = read((index, commands) -> {
+                lastIndex = Math.max(lastIndex, index);
+                if (index == appliedIndex + 1 && tryReplay(state, commands)) {
+                    appliedIndex = index;
+                }
+            });
+            if (!hasRaftLog()) {
+                damage = findJournalDamage(base);
+            }
+            damage.ifPresent(this::found);
+            isComplete = damage.isEmpty()
+                    && appliedIndex == lastIndex
+                    && (appliedIndex > 0 || directory.topicDirectories().isEmpty());
+        });
+        found("%,d journal entries are replayed after index %d".formatted(appliedIndex - base, base));
+        long exactIndex = appliedIndex;
+        checkpoint
+                .filter(partial -> partial.image().applied().index() > appliedIndex)
+                .ifPresent(this::useReadableTables);
+        if (!isComplete) {
+            report.stateIncomplete(number(), exactIndex);
+        }
+    }
+
+    /** A new single node records its feature level only in the checkpoint, but the level affects what queues keep. */
+    private boolean isFirstLevelUnrecorded() throws IOException {
+        AtomicBoolean isUnrecorded = new AtomicBoolean();
+        JournalSalvage.read(
+                disk,
+                directory.journal(),
+                (index, commands) -> isUnrecorded.set((index == 1 || isUnrecorded.get())
+                        && commands.stream().noneMatch(RaiseLevelCommand.class::isInstance)));
+        return isUnrecorded.get();
+    }
+
+    private Optional<String> findJournalDamage(long base) throws IOException {
+        if (JournalInspection.newestFile(disk, directory.journal())
+                < Math.max(1, directory.lastStart().read())) {
+            // A restored node has no journal for its other shards until it first starts.
+            return number() > 0
+                            && cluster.isEmpty()
+                            && disk.exists(directory.root().resolve("journal"))
+                    ? Optional.empty()
+                    : Optional.of("the journal is missing or outdated");
+        }
+        // Even an intact journal may begin after the fallback state. Report that gap only if nothing else shows it.
+        return hasWholeCheckpoint() || appliedIndex > base || lastIndex == base
+                ? JournalSalvage.findDamage(disk, directory.journal(), base)
+                : Optional.empty();
+    }
+
+    private boolean tryReplay(ShardState state, List<Command<?>> commands) throws IOException {
+        for (Command<?> command : commands) {
+            try {
+                apply(state, command);
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof CorruptFileException damage)) {
+                    throw e.getCause();
+                }
+                // The journal has only the header of a large batch, whose segment may since have been tiered or
+                // deleted. If the batch is still needed, LogRepair looks for a copy or reports the loss.
+                if (!(command instanceof PlacedAppendCommand placed)
+                        || !state.logs().tryAppendBlank(placed)) {
+                    found(damage.finding());
+                    return false;
+                }
+            }
+        }
+        return state.reveal();
+    }
+
+    static void apply(ShardState state, Command<?> command) {
+        try {
+            state.apply(0, command);
+        } catch (BrokerException refused) {
+            // A refused command changes nothing, here as on a running node.
+        }
+    }
+
+    private void useReadableTables(Readers.Checkpoint partial) {
+        Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(image.tables());
+        tables.keySet().retainAll(partial.unreadable());
+        tables.putAll(partial.image().tables());
+        // Take the next topic id from the same image as the topics table, because a topic counts as deleted if it has
+        // no row and its id is below the next id.
+        int nextTopicId = (partial.unreadable().contains(Catalog.TOPICS) ? image : partial.image()).nextTopicId();
+        image = new StateImage(partial.image().applied(), nextTopicId, tables);
+        appliedIndex = image.applied().index();
+        lastIndex = Math.max(lastIndex, appliedIndex);
+        isComplete = false;
+    }
+
+    private boolean hasRaftLog() throws IOException {
+        return !disk.list(DataDirectory.raft(directory.root())).isEmpty();
+    }
+
+    /** Visits all intact commands. A cluster node may still have the journal that it wrote as a single node. */
+    Optional<String> read(JournalSalvage.Visitor visitor) throws IOException {
+        AtomicLong last = new AtomicLong();
+        JournalSalvage.Visitor ascending = (index, commands) -> {
+            if (index > last.getAndAccumulate(index, Math::max)) {
+                visitor.visit(index, commands);
+            }
+        };
+        JournalSalvage.read(disk, directory.journal(), ascending);
+        return hasRaftLog()
+                ? readers.raftLogs().read(directory, cluster, image.applied(), ascending)
+                : Optional.empty();
+    }
+
+    void forEachStranded(Consumer<Command<?>> visitor) throws IOException {
+        if (lastIndex > appliedIndex) {
+            read((index, commands) -> {
+                if (index > appliedIndex) {
+                    commands.forEach(visitor);
+                }
+            });
+        }
+    }
+
+    /** Changes the state through the state machine, which keeps its tables consistent with each other. */
+    void change(Step<ShardState> step) throws IOException {
+        padActiveSegments();
+        LogStorage storage = LogStorage.on(disk, OPEN_FILES_MAX, 0);
+        try {
+            ShardState state = ShardState.restore(image, directory, storage);
+            step.accept(state);
+            StateDelta delta = state.takeDelta(image.applied()).orElseThrow();
+            image = new StateImage(image.applied(), delta.nextTopicId(), image.tables());
+            delta.tables().keySet().forEach(table -> save(delta, table));
+        } finally {
+            storage.files().close();
+        }
+    }
+
+    /**
+     * Pads truncated active segments with zeros, so that their logs open and a replay continues at the right offset.
+     * {@link LogRepair} removes the padding.
+     */
+    private void padActiveSegments() throws IOException {
+        for (Map.Entry<PartitionId, LogState> log : image.rows(Logs.LOGS).entrySet()) {
+            Topic topic = image.rows(Catalog.TOPICS).get(log.getKey().topicId());
+            if (topic != null) {
+                Path file = LogRepair.segment(
+                        directory.partition(topic, log.getKey()), log.getValue().activeBase());
+                if ((disk.exists(file) ? disk.size(file) : 0) < log.getValue().activeBytes()) {
+                    disk.resize(file, log.getValue().activeBytes());
+                }
+            }
+        }
+    }
+
+    private <K, V> void save(StateDelta delta, StateTable<K, V> table) {
+        edit(table, rows -> {
+            rows.keySet().removeAll(delta.of(table).removed());
+            rows.putAll(delta.of(table).put());
+        });
+    }
+
+    <K, V> void edit(StateTable<K, V> table, Consumer<Map<K, V>> editor) {
+        Map<K, V> rows = new HashMap<>(image.rows(table));
+        editor.accept(rows);
+        Map<StateTable<?, ?>, Map<?, ?>> others = new HashMap<>(image.tables());
+        others.remove(table);
+        image = new StateImage(image.applied(), image.nextTopicId(), others).with(table, rows);
+    }
+
+    StateImage finish(int nextTopicId) {
+        if (!isComplete) {
+            edit(FeatureLevel.NUMBERS, RetentionHoldState::markGroupsLost);
+        }
+        return new StateImage(LogPosition.of(lastIndex), nextTopicId, image.tables());
+    }
+}

@@ -1,0 +1,195 @@
+package io.mq.core.recover;
+
+import io.mq.core.command.BarrierCommand;
+import io.mq.core.command.Command;
+import io.mq.core.command.PaddingCommand;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.group.AssignPartitionCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.DeleteFencedGroupCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.PlacedAppendCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.producer.AdoptProducerCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.CopyMessagesCommand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.PurgeQueueCommand;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.StoreDueTimesCommand;
+import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.store.CommitSnapshotCommand;
+import io.mq.core.command.store.CutCommand;
+import io.mq.core.command.store.ResumeRetentionCommand;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.MirrorTopicCommand;
+import io.mq.core.command.topic.PutTopicCommand;
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.EncryptPreparedCommand;
+import io.mq.core.command.transaction.ExpireTransactorsCommand;
+import io.mq.core.command.transaction.ForgetTransactionCommand;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionParts;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.state.ShardState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Applies what is safe of the commands after a gap in a shard's journal. Every command needs a rule here. */
+final class StrandedCommands {
+
+    /** The commands that are applied unchanged, because they do not depend on lost commands. */
+    private static final Set<Class<?>> INDEPENDENT = Set.of(
+            PutAccessEntryCommand.class,
+            DeleteAccessEntryCommand.class,
+            PutGroupRecordCommand.class,
+            DeleteGroupRecordCommand.class,
+            DeleteGroupCommand.class,
+            DeleteFencedGroupCommand.class,
+            SeekCommand.class,
+            UseMasterKeyCommand.class,
+            RaiseLevelCommand.class,
+            AbortCommand.class,
+            EncryptPreparedCommand.class,
+            ForgetTransactionCommand.class);
+
+    /** The commands whose subjects {@link CatalogRepair} and {@link LogRepair} have already rebuilt. */
+    private static final Set<Class<?>> REBUILT = Set.of(
+            CreateTopicCommand.class,
+            AlterTopicCommand.class,
+            PutTopicCommand.class,
+            MirrorTopicCommand.class,
+            DeleteTopicCommand.class,
+            AddTopicKeyCommand.class,
+            AppendCommand.class,
+            PlacedAppendCommand.class,
+            ScheduleCommand.class,
+            StoreDueTimesCommand.class,
+            CopyMessagesCommand.class,
+            AdvanceLogStartCommand.class,
+            AddTieredSegmentCommand.class);
+
+    /** The commands that may depend on lost commands, or that matter only to a running broker and its clients. */
+    private static final Set<Class<?>> DROPPED = Set.of(
+            LeaseCommand.class,
+            SettleCommand.class,
+            RedriveCommand.class,
+            DeleteSettledCommand.class,
+            AssignPartitionCommand.class,
+            OpenProducerCommand.class,
+            AdoptProducerCommand.class,
+            ExpireProducersCommand.class,
+            ExpireTransactorsCommand.class,
+            OpenConnectionCommand.class,
+            PutClaimCommand.class,
+            ReleaseClaimCommand.class,
+            BeginStoreEpochCommand.class,
+            CommitSnapshotCommand.class,
+            CutCommand.class,
+            ResumeRetentionCommand.class,
+            BarrierCommand.class,
+            PaddingCommand.class);
+
+    private final ShardState state;
+    private final Map<PartitionId, LogRepair.Result> logs;
+
+    StrandedCommands(ShardState state, Map<PartitionId, LogRepair.Result> logs) {
+        this.state = state;
+        this.logs = logs;
+    }
+
+    /** Returns the rules. {@code unschedule} removes a message from the delay index. */
+    CommandCases rules(Consumer<Place> unschedule) {
+        return new CommandCases()
+                .onEach(INDEPENDENT, this::apply)
+                .onEach(REBUILT, command -> {})
+                .onEach(DROPPED, command -> {})
+                .on(CommitOffsetCommand.class, this::commit)
+                .on(TrimCommand.class, this::trim)
+                .on(PurgeQueueCommand.class, this::purge)
+                .on(ConfigureGroupCommand.class, this::configure)
+                .on(UnscheduleCommand.class, due -> due.messages().forEach(unschedule))
+                .on(TransactCommand.class, this::transact)
+                .on(PrepareCommand.class, this::prepare)
+                .on(DecideCommand.class, this::decide)
+                .requireComplete();
+    }
+
+    private void commit(CommitOffsetCommand commit) {
+        beforeCopiedBatches(commit.partition(), commit.offset())
+                .ifPresent(offset -> apply(new CommitOffsetCommand(
+                        commit.group(), commit.partition(), offset, commit.metadata(), commit.committedAt())));
+    }
+
+    private void trim(TrimCommand trim) {
+        beforeCopiedBatches(trim.partition(), trim.before())
+                .ifPresent(before -> apply(new TrimCommand(trim.partition(), before, trim.now())));
+    }
+
+    private void purge(PurgeQueueCommand purge) {
+        beforeCopiedBatches(purge.queue().partition(), purge.before())
+                .ifPresent(before -> apply(new PurgeQueueCommand(purge.queue(), before, purge.now())));
+    }
+
+    /** Batches copied from the journal may now have lower offsets. Caps an offset so that it does not skip them. */
+    private Optional<Long> beforeCopiedBatches(PartitionId partition, long offset) {
+        return Optional.ofNullable(logs.get(partition))
+                .map(log -> Math.min(offset, log.state().end() - log.fromJournal()));
+    }
+
+    private void configure(ConfigureGroupCommand configure) {
+        apply(new ConfigureGroupCommand(
+                configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));
+    }
+
+    /**
+     * The repaired logs already have a transaction's committed batches. Its acks and offsets may depend on lost
+     * commands, so their messages are delivered again.
+     */
+    private void transact(TransactCommand transact) {
+        apply(new TransactCommand(transact.header(), transact.now(), TransactionParts.NONE));
+    }
+
+    private void prepare(PrepareCommand prepare) {
+        List<TransactionParts.BatchPart> batches = prepare.parts()
+                .withoutPartitions(log -> state.logs().find(log).isEmpty())
+                .batches();
+        apply(new PrepareCommand(prepare.header(), prepare.now(), TransactionParts.NONE.withBatches(batches)));
+    }
+
+    private void decide(DecideCommand decide) {
+        state.transactions().dropBatches(decide.id());
+        apply(decide);
+    }
+
+    private void apply(Command<?> command) {
+        ShardDraft.apply(state, command);
+    }
+}

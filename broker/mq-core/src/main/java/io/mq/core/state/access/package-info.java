@@ -1,0 +1,2 @@
+/** Users, tokens, access rules and quotas. */
+package io.mq.core.state.access;

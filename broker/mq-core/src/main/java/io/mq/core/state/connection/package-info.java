@@ -1,0 +1,2 @@
+/** Connection records and their claims. */
+package io.mq.core.state.connection;

@@ -1,0 +1,172 @@
+package io.mq.core.state.encryption;
+
+import static io.mq.core.state.table.ColumnType.BYTES;
+import static io.mq.core.state.table.ColumnType.INT;
+import static io.mq.core.state.table.ColumnType.LONG;
+
+import io.mq.batch.EncryptedBatch;
+import io.mq.batch.RecordBatch;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicKey;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.part.StateMachineOnly;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.TableChanges;
+import io.mq.core.state.topic.Catalog;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A shard's encryption state: the wrapped topic keys, and the id of the master key if encryption is enabled. Modified
+ * only by the state machine thread; any thread may read.
+ */
+public final class TopicKeys implements StatePart {
+
+    /** The checkpoint table of topic keys, by key id. */
+    public static final StateTable<Long, TopicKey> KEYS = StateTable.<Long, TopicKey>named("topic_key", 4, 8)
+            .key("key_id", LONG, id -> id)
+            .value("topic_id", INT, TopicKey::topicId)
+            .value("master_key_id", LONG, TopicKey::masterKeyId)
+            .value("wrapped", BYTES, TopicKey::wrappedBytes)
+            .readKeyedBy(TopicKey::id, row -> {
+                long id = row.nextLong();
+                return new TopicKey(row.nextInt(), id, row.nextLong(), row.nextBytes());
+            });
+
+    private static final String MASTER_KEY = "master_key";
+
+    /** The master key id that means that encryption is disabled. */
+    private static final long NONE = 0;
+
+    private final Catalog catalog;
+    private final FeatureLevel numbers;
+    private final Map<Long, TopicKey> byId = new ConcurrentHashMap<>();
+
+    /** The key that encrypts each topic's new batches, by topic id. A topic may have further keys. */
+    private final Map<Integer, TopicKey> byTopic = new ConcurrentHashMap<>();
+
+    private final TableChanges<Long, TopicKey> changes = new TableChanges<>();
+    private volatile long masterKeyId = NONE;
+
+    /** @param numbers the part of the state whose checkpoint table stores the master key id */
+    public TopicKeys(Catalog catalog, FeatureLevel numbers) {
+        this.catalog = catalog;
+        this.numbers = numbers;
+    }
+
+    /** Returns the id of the current master key, or empty if encryption is disabled. */
+    public Optional<Long> masterKeyId() {
+        long id = masterKeyId;
+        return id == NONE ? Optional.empty() : Optional.of(id);
+    }
+
+    /** Returns the master key id in a checkpoint, or empty if encryption is disabled. */
+    public static Optional<Long> masterKeyId(StateImage image) {
+        return Optional.ofNullable(image.rows(FeatureLevel.NUMBERS).get(MASTER_KEY));
+    }
+
+    public Optional<TopicKey> find(long id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Returns the key for encrypting a topic's new batches, or empty if the topic has no key yet. */
+    public Optional<TopicKey> ofTopic(int topicId) {
+        return Optional.ofNullable(byTopic.get(topicId));
+    }
+
+    /** Returns a read-only view of all keys. */
+    public Collection<TopicKey> all() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    /**
+     * Checks that a batch may be stored. An encrypted batch needs its key to be in this shard, so that it can always be
+     * decrypted. A plaintext batch is allowed only while encryption is disabled.
+     *
+     * @throws BrokerException if the key was not committed before the batch, or if encryption was enabled after a
+     *     plaintext batch was submitted
+     */
+    public void requireStorable(int topicId, RecordBatch batch) {
+        if (!batch.isEncrypted()) {
+            if (masterKeyId != NONE) {
+                throw BrokerException.notLeading(
+                        "encryption was enabled during the request, so nothing was stored; retry");
+            }
+            return;
+        }
+        TopicKey key = byId.get(EncryptedBatch.keyId(batch));
+        if (key == null || key.topicId() != topicId) {
+            throw BrokerException.notLeading("the topic's new key was not committed, so nothing was stored; retry");
+        }
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AddTopicKeyCommand.class, command -> add(command.key()));
+    }
+
+    private boolean add(TopicKey key) {
+        catalog.require(key.topicId());
+        TopicKey present = byId.get(key.id());
+        if (present != null && present.topicId() != key.topicId()) {
+            throw new IllegalStateException(
+                    "topics %d and %d have keys with the same id".formatted(present.topicId(), key.topicId()));
+        }
+        put(key);
+        changes.put(key.id(), key);
+        return present != null;
+    }
+
+    private void put(TopicKey key) {
+        byId.put(key.id(), key);
+        byTopic.put(key.topicId(), key);
+    }
+
+    /** Sets the master key id. Returns the previous id, or 0 if there was none. */
+    @StateMachineOnly
+    public long use(long id) {
+        long before = masterKeyId;
+        masterKeyId = id;
+        numbers.putNumber(MASTER_KEY, id);
+        return before;
+    }
+
+    @Override
+    public void load(StateImage image) {
+        masterKeyId = masterKeyId(image).orElse(NONE);
+        image.rows(KEYS).values().forEach(this::put);
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(KEYS, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        masterKeyId = NONE;
+        byId.clear();
+        byTopic.clear();
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        byTopic.remove(topic.id());
+        byId.values().removeIf(key -> {
+            boolean isItsOwn = key.topicId() == topic.id();
+            if (isItsOwn) {
+                changes.remove(key.id());
+            }
+            return isItsOwn;
+        });
+    }
+}

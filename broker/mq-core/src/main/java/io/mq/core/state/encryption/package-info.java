@@ -1,0 +1,2 @@
+/** The topics' wrapped encryption keys. */
+package io.mq.core.state.encryption;

@@ -1,0 +1,155 @@
+package io.mq.core.state.group;
+
+import static io.mq.core.state.table.ColumnType.LONG;
+import static io.mq.core.state.table.ColumnType.TEXT;
+
+import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Topic;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
+import io.mq.core.state.table.TableChanges;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * The records of consumer groups: their names, kinds and creation times. In the catalog shard, this class also holds
+ * the groups' settings. Modified only by the state machine thread; any thread may read.
+ */
+public final class GroupRecords implements StatePart {
+
+    public static final StateTable<String, GroupRecord> GROUPS = StateTable.<String, GroupRecord>named(
+                    "consumer_group", 6, 10)
+            .key("group_name", TEXT, name -> name)
+            .value("kind", TEXT, group -> group.kind().name())
+            .value("created_at_ms", LONG, group -> group.createdAt().toEpochMilli())
+            .readKeyedBy(
+                    GroupRecord::name,
+                    row -> new GroupRecord(row.nextText(), GroupRecord.Kind.valueOf(row.nextText()), row.nextTime()));
+
+    public static final StateTable<String, GroupSettings> SETTINGS = StateTable.<String, GroupSettings>named(
+                    "group_settings", 7, 11)
+            .key("group_name", TEXT, name -> name)
+            .packedValue("settings", GroupSettings::pack)
+            .readAs(StoredRow::nextText, row -> GroupSettings.unpack(row.nextPacked()));
+
+    private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
+    private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
+    private final Map<String, Configured> configured = new ConcurrentHashMap<>();
+    private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+
+    private record Configured(GroupSettings settings, Filter filter) {
+        Configured(GroupSettings settings) {
+            this(settings, Filter.parse(settings.filter()));
+        }
+    }
+
+    public GroupRecords() {}
+
+    public Optional<GroupRecord> find(String name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    /** Returns a group's settings, or empty if the group was never configured. */
+    public Optional<GroupSettings> settings(String name) {
+        return Optional.ofNullable(configured.get(name)).map(Configured::settings);
+    }
+
+    public Filter filter(String name) {
+        Configured group = configured.get(name);
+        return group == null ? Filter.ALL : group.filter;
+    }
+
+    /** Returns a read-only view of the names of the groups that have settings. */
+    public Set<String> configured() {
+        return Collections.unmodifiableSet(configured.keySet());
+    }
+
+    public Stream<GroupRecord> all() {
+        return byName.values().stream();
+    }
+
+    public boolean contains(GroupRecord group) {
+        return group.equals(byName.get(group.name()));
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(
+                        PutGroupRecordCommand.class,
+                        command -> !configured.containsKey(command.group().name()) && put(command.group()))
+                .on(ConfigureGroupCommand.class, this::configure)
+                .on(
+                        DeleteGroupRecordCommand.class,
+                        command -> find(command.group())
+                                .filter(group -> group.createdAt().equals(command.createdAt()))
+                                .filter(group -> !configured.containsKey(group.name()))
+                                .map(group -> delete(group.name()))
+                                .orElse(false));
+    }
+
+    private boolean configure(ConfigureGroupCommand command) {
+        String name = command.group();
+        if (!settings(name).equals(command.expected())) {
+            return false;
+        }
+        configured.put(name, new Configured(command.settings()));
+        changedSettings.put(name, command.settings());
+        put(new GroupRecord(
+                name,
+                command.settings().kind(),
+                find(name).map(GroupRecord::createdAt).orElse(Instant.ofEpochMilli(command.now()))));
+        return true;
+    }
+
+    private boolean put(GroupRecord group) {
+        changes.put(group.name(), group);
+        return byName.put(group.name(), group) == null;
+    }
+
+    boolean delete(String name) {
+        if (configured.remove(name) != null) {
+            changedSettings.remove(name);
+        }
+        boolean wasThere = byName.remove(name) != null;
+        if (wasThere) {
+            changes.remove(name);
+        }
+        return wasThere;
+    }
+
+    @Override
+    public void load(StateImage image) {
+        byName.putAll(image.rows(GROUPS));
+        image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(GROUPS, changes.take()).add(SETTINGS, changedSettings.take());
+    }
+
+    @Override
+    public void clear() {
+        byName.clear();
+        configured.clear();
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // Keep the group records, because a group may still have offsets in another shard.
+    }
+}

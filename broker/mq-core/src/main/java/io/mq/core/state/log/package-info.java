@@ -1,0 +1,2 @@
+/** The logs of a shard's partitions, with their tiered segments. */
+package io.mq.core.state.log;

@@ -1,0 +1,2 @@
+/** Idempotent producers and their sequence numbers. */
+package io.mq.core.state.producer;

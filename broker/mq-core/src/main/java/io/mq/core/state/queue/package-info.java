@@ -1,0 +1,2 @@
+/** The backlogs of queue groups, and the indexes of delayed messages. */
+package io.mq.core.state.queue;

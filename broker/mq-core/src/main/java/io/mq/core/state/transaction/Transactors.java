@@ -1,0 +1,157 @@
+package io.mq.core.state.transaction;
+
+import static io.mq.core.state.table.ColumnType.LONG;
+import static io.mq.core.state.table.ColumnType.TEXT;
+
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.ExpireTransactorsCommand;
+import io.mq.core.command.transaction.TransactionHeader;
+import io.mq.core.command.transaction.TransactionStatus;
+import io.mq.core.memory.Totals;
+import io.mq.core.message.Topic;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.StateMachineOnly;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
+import io.mq.core.state.table.TableChanges;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The last sequence number and outcome of each transactor, with which a shard recognizes a repeated or fenced
+ * transaction. Modified only by the state machine thread; any thread may read.
+ */
+public final class Transactors implements StatePart {
+
+    public static final StateTable<Long, TransactorState> LAST = StateTable.<Long, TransactorState>named(
+                    "transactor", 10, 14)
+            .key("id", LONG, id -> id)
+            .value("sequence_no", LONG, TransactorState::sequence)
+            .value("status", TEXT, last -> last.status().name())
+            .value("last_used", LONG, TransactorState::lastUsedMillis)
+            .value("owner_hash", LONG, TransactorState::ownerHash)
+            .readAs(
+                    StoredRow::nextLong,
+                    row -> new TransactorState(
+                            row.nextLong(), TransactionStatus.valueOf(row.nextText()), row.nextLong(), row.nextLong()));
+
+    private final Map<Long, TransactorState> byId = new ConcurrentHashMap<>();
+    private final TableChanges<Long, TransactorState> changes = new TableChanges<>();
+    private final Totals<Long> countByOwnerHash = new Totals<>();
+
+    public Transactors() {}
+
+    public Optional<TransactorState> find(long transactor) {
+        return Optional.ofNullable(byId.get(transactor));
+    }
+
+    /** Returns the status of a sequence number, or empty if the transactor has not reached that number here. */
+    public Optional<TransactionStatus> statusOf(long transactor, long sequence) {
+        return find(transactor)
+                .filter(last -> last.sequence() >= sequence)
+                .map(last -> last.sequence() == sequence ? last.status() : TransactionStatus.SUPERSEDED);
+    }
+
+    public int size() {
+        return byId.size();
+    }
+
+    public long countOf(String owner) {
+        return countByOwnerHash.of(hashOf(owner));
+    }
+
+    /** Part of the stored format. */
+    private static long hashOf(String owner) {
+        return UUID.nameUUIDFromBytes(owner.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
+    }
+
+    /** Returns the transactors that an {@link ExpireTransactorsCommand} with this cutoff would remove. */
+    public List<Long> idleSince(long millis) {
+        return byId.keySet().stream().filter(id -> isIdle(id, millis)).toList();
+    }
+
+    /** A transactor stays while its last transaction is prepared, or an abort would report that one as rolled back. */
+    private boolean isIdle(long transactor, long sinceMillis) {
+        TransactorState last = byId.get(transactor);
+        return last != null && last.lastUsedMillis() < sinceMillis && last.status() != TransactionStatus.PREPARED;
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AbortCommand.class, this::abort).on(ExpireTransactorsCommand.class, this::expire);
+    }
+
+    private TransactionStatus abort(AbortCommand command) {
+        return statusOf(command.transactor(), command.sequence()).orElseGet(() -> {
+            put(
+                    command.transactor(),
+                    command.owner(),
+                    command.sequence(),
+                    TransactionStatus.ROLLED_BACK,
+                    command.now());
+            return TransactionStatus.ROLLED_BACK;
+        });
+    }
+
+    /** Records a transaction's new status, unless its transactor has moved on to a higher number. */
+    @StateMachineOnly
+    public void update(TransactionHeader header, TransactionStatus status, long now) {
+        TransactorState last = byId.get(header.transactor());
+        if (header.isSequenced() && (last == null || last.sequence() <= header.sequence())) {
+            put(header.transactor(), header.owner(), header.sequence(), status, now);
+        }
+    }
+
+    private void put(long transactor, String owner, long sequence, TransactionStatus status, long now) {
+        TransactorState known = byId.get(transactor);
+        TransactorState last =
+                new TransactorState(sequence, status, now, known == null ? hashOf(owner) : known.ownerHash());
+        index(transactor, last);
+        changes.put(transactor, last);
+    }
+
+    private void index(long transactor, TransactorState last) {
+        if (byId.put(transactor, last) == null) {
+            countByOwnerHash.add(last.ownerHash(), 1);
+        }
+    }
+
+    private int expire(ExpireTransactorsCommand command) {
+        int before = byId.size();
+        for (long transactor : command.transactors()) {
+            if (isIdle(transactor, command.idleSince())) {
+                countByOwnerHash.add(byId.remove(transactor).ownerHash(), -1);
+                changes.remove(transactor);
+            }
+        }
+        return before - byId.size();
+    }
+
+    @Override
+    public void load(StateImage image) {
+        image.rows(LAST).forEach(this::index);
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(LAST, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        byId.clear();
+        countByOwnerHash.clear();
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // Transactors hold no per-topic state.
+    }
+}

@@ -1,0 +1,188 @@
+package io.mq.core.storage;
+
+import io.mq.core.file.CorruptFileException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A local segment that was reported as corrupt, truncated or missing. A repair calls {@link #survey}, then
+ * {@link #patch} for each copy, and finally {@link #resolved} or {@link #unresolved}.
+ *
+ * <p>Only one thread may repair. Any thread may read the state.
+ */
+public final class DamagedSegment {
+
+    private final SegmentLog log;
+    private final LogSegment segment;
+    private final String finding;
+
+    /** Null before the first survey. */
+    private volatile List<DamagedRange> ranges;
+
+    private volatile Optional<String> outcome = Optional.empty();
+    private volatile boolean isSearchComplete;
+
+    /** The ranges that the last complete search has left. */
+    private volatile List<DamagedRange> lost = List.of();
+
+    /** A copy could be read, but it is damaged too. */
+    public static final class DamagedCopyException extends IOException {
+        DamagedCopyException(String message) {
+            super(message);
+        }
+    }
+
+    DamagedSegment(SegmentLog log, LogSegment segment, IOException cause) {
+        this.log = log;
+        this.segment = segment;
+        this.finding = cause instanceof CorruptFileException corrupt
+                ? corrupt.finding()
+                : segment.file() + ": " + (cause instanceof NoSuchFileException ? "the file is missing" : cause);
+    }
+
+    public SegmentLog log() {
+        return log;
+    }
+
+    LogSegment segment() {
+        return segment;
+    }
+
+    public Path file() {
+        return segment.file();
+    }
+
+    public long baseOffset() {
+        return segment.baseOffset();
+    }
+
+    /** Returns the first report, with the file's name. */
+    public String finding() {
+        return finding;
+    }
+
+    /** Returns why the last repair left damage, or empty until the first attempt has ended. */
+    public Optional<String> outcome() {
+        return outcome;
+    }
+
+    /** Returns false once the segment has been deleted or rewritten. */
+    public boolean isCurrent() {
+        return log.isCurrent(segment);
+    }
+
+    /** Returns the damaged ranges. Before the first survey, the whole segment is suspect. */
+    public List<DamagedRange> ranges() {
+        List<DamagedRange> known = ranges;
+        return known == null ? List.of(new DamagedRange(baseOffset(), log.endOf(segment), 0)) : known;
+    }
+
+    /** Returns the damaged ranges that do not precede the log start offset. */
+    public List<DamagedRange> retainedRanges() {
+        return ranges().stream()
+                .filter(range -> range.toExclusive() > log.start())
+                .toList();
+    }
+
+    Optional<DamagedRange> findSurveyed(long offset) {
+        return ranges == null
+                ? Optional.empty()
+                : ranges().stream().filter(range -> range.contains(offset)).findFirst();
+    }
+
+    /** Returns the disk space that a repair needs, as far as the segment's size is known. */
+    public long missingBytes() throws IOException {
+        return Math.max(
+                0, segment.size() - (log.disk().exists(file()) ? log.disk().size(file()) : 0));
+    }
+
+    /** Recreates the file if it is missing, and finds its damaged ranges. */
+    public void survey(BatchEncryption encryption) throws IOException {
+        List<DamagedRange> before = ranges;
+        log.storage().damaged().whileOpen(() -> {
+            SegmentRescue.run(log, segment);
+            try (OpenFiles.Lease lease = log.storage().files().acquire(file())) {
+                ranges = List.copyOf(new SegmentSurvey(log, segment, lease.file(), encryption).run());
+            }
+        });
+        if (!ranges().equals(before)) {
+            // The survey may have found the sound batches after a hole.
+            log.damage().countRepair();
+        }
+    }
+
+    /** Repairs what it can from a copy of the file, fsyncs the result, and verifies it with a new survey. */
+    public void patch(InputStream copy, BatchEncryption encryption) throws IOException {
+        SegmentPatch patch = new SegmentPatch(log, segment, encryption, copy);
+        List<DamagedRange> before = ranges();
+        try {
+            patch.apply(before);
+        } finally {
+            if (patch.hasWritten()) {
+                log.storage().damaged().whileOpen(segment::forceFile);
+                survey(encryption);
+                log.damage().countRepair();
+            }
+        }
+        if (patch.hasWritten() && ranges().equals(before)) {
+            // The copy may be sound, so the messages must not count as lost.
+            throw new IOException("the batches are still unreadable after their repair; check this node's disk");
+        }
+    }
+
+    /**
+     * Returns whether another segment can begin at an offset. A file that was already missing at startup looks like
+     * the missing end of its predecessor.
+     */
+    public boolean maySplitAt(long offset) {
+        return offset > baseOffset()
+                && log.isComplete(segment)
+                && findSurveyed(offset)
+                        .filter(range -> range.toExclusive() == log.endOf(segment))
+                        .isPresent();
+    }
+
+    /** Adds the missing segment that begins at an offset to the log, as a damaged segment of its own. */
+    public void splitAt(long offset) throws IOException {
+        log.damage().addMissing(segment, offset);
+    }
+
+    /** Ends the report after a survey without damage. */
+    public void resolved() throws IOException {
+        if (log.isComplete(segment)) {
+            // Indexes that were built from the damaged file are incomplete.
+            log.storage().damaged().whileOpen(segment::discardIndexes);
+        }
+        log.storage().damaged().remove(this);
+        log.damage().countRepair();
+    }
+
+    /** @param isComplete whether every place that may have a copy has answered */
+    public void unresolved(String why, boolean isComplete) {
+        outcome = Optional.of(why);
+        if (isComplete) {
+            lost = ranges();
+        }
+        isSearchComplete = isComplete;
+    }
+
+    /** Returns false if a complete search has found no copy of this damage, even if a place is unreachable now. */
+    public boolean mayHaveCopy() {
+        return !new HashSet<>(lost).containsAll(retainedRanges());
+    }
+
+    /** Withdraws the result of the last search until the next one has ended. */
+    public void beginSearch() {
+        isSearchComplete = false;
+    }
+
+    /** Returns whether the last search was complete, and has found no copy of an offset. */
+    boolean isLost(long offset) {
+        return isSearchComplete && lost.stream().anyMatch(range -> range.contains(offset));
+    }
+}

@@ -1,0 +1,176 @@
+package io.mq.core.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Reports the damaged local segments of one log, and tells readers how their repair stands. Thread-safe. */
+public final class LogDamage {
+
+    private final SegmentLog log;
+    private final LogStorage storage;
+    private final LogTier tier;
+    private final SegmentList segments;
+    private final ColdReads cold;
+    private final AtomicLong repairs = new AtomicLong();
+
+    LogDamage(SegmentLog log, SegmentList segments, ColdReads cold) {
+        this.log = log;
+        this.storage = log.storage();
+        this.tier = log.tier();
+        this.segments = segments;
+        this.cold = cold;
+    }
+
+    /**
+     * Returns the next offset to try after a read has found corruption at {@code offset}. This is the end of the
+     * damage if that is known, and otherwise {@code offset + 1}.
+     */
+    public long skip(long offset) {
+        if (tier.skipGap(offset) > offset) {
+            return tier.skipGap(offset);
+        }
+        LogSegment segment = segments.segmentFor(offset);
+        if (cold.find(offset, segment).isPresent() || offset < log.start()) {
+            return offset + 1;
+        }
+        long rest = Math.max(offset + 1, log.endOf(segment));
+        try {
+            return segment.findBatchEnd(offset).orElse(rest);
+        } catch (NoSuchFileException e) {
+            return rest;
+        } catch (IOException e) {
+            return storage.damaged()
+                    .find(segment)
+                    .flatMap(damaged -> damaged.findSurveyed(offset))
+                    .map(DamagedRange::toExclusive)
+                    .orElse(offset + 1);
+        }
+    }
+
+    /** Has the local segment of an offset verified and repaired. Returns false if the offset has no local segment. */
+    public boolean report(long offset, IOException cause) {
+        LogSegment segment = segments.segmentFor(offset);
+        boolean isLocal =
+                segment.baseOffset() <= offset && cold.find(offset, segment).isEmpty();
+        if (isLocal) {
+            report(segment, cause);
+        }
+        return isLocal;
+    }
+
+    void report(LogSegment segment, IOException cause) {
+        if (segments.isPresent(segment) && segments.isCurrent(segment)) {
+            storage.damaged().add(log, segment, cause);
+        }
+    }
+
+    /** Adds the first untiered segment if its file is missing, because the tiered copy before it would hide that. */
+    void checkFirstUntiered() throws IOException {
+        long base = tier.end();
+        LogSegment before = segments.segmentFor(base);
+        if (log.isComplete(before) && tier.findRow(before.baseOffset()).isPresent() && !contains(before, base)) {
+            addMissing(before, base);
+        }
+    }
+
+    private static boolean contains(LogSegment segment, long offset) {
+        try {
+            return segment.findBatchEnd(offset).isPresent();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Adds a segment whose file was missing at startup, and reports it. */
+    void addMissing(LogSegment before, long baseOffset) throws IOException {
+        LogSegment missing = LogSegment.sealed(storage.files(), before.file().getParent(), baseOffset, 0);
+        segments.insertAfter(before, missing);
+        report(missing, new NoSuchFileException(missing.file().toString()));
+    }
+
+    /** Reports the segment files that are missing or too short, without reading them. */
+    public void checkFiles() {
+        for (LogSegment segment : segments.all()) {
+            try {
+                segment.requireFile();
+                if (segment.size() == 0 && hasKnownEnd(segment) && lacksOffsetsAfter(segment, segment.baseOffset())) {
+                    throw SegmentLog.notFound(segment, segment.baseOffset());
+                }
+            } catch (IOException e) {
+                report(segment, e);
+            }
+        }
+    }
+
+    /** Returns whether the local segment of an offset awaits a repair. */
+    public boolean awaitsRepair(long offset) {
+        return findSegment(offset).isPresent();
+    }
+
+    /** Returns the local segment of an offset if it is damaged. */
+    public Optional<DamagedSegment> findSegment(long offset) {
+        LogSegment segment = segments.segmentFor(offset);
+        return cold.find(offset, segment).isEmpty() ? storage.damaged().find(segment) : Optional.empty();
+    }
+
+    /** Returns whether an offset is in a gap, or in a damaged local segment for which no source has a sound copy. */
+    public boolean isBeyondRepair(long offset) {
+        return tier.skipGap(offset) > offset
+                || (findSegment(offset)
+                                .filter(damaged -> damaged.isLost(offset))
+                                .isPresent()
+                        && tier.find(offset).map(tier::isLost).orElse(true));
+    }
+
+    /** Returns a number that grows whenever damaged batches have become readable again. */
+    public long repairs() {
+        return repairs.get();
+    }
+
+    void countRepair() {
+        repairs.incrementAndGet();
+    }
+
+    /** Reads unverified bytes of a local segment for another replica. Reads nothing if there is no such segment. */
+    public void readSegment(long baseOffset, int position, ByteBuffer target) throws IOException {
+        LogSegment segment = segments.segmentFor(baseOffset);
+        int rest = segment.size() - position;
+        if (segment.baseOffset() == baseOffset && position >= 0 && rest > 0) {
+            try (OpenFiles.Lease lease = storage.files().acquire(segment.file())) {
+                lease.file().readFully(target.limit(Math.min(target.limit(), rest)), position);
+            } catch (IOException e) {
+                report(segment, e);
+                throw e;
+            }
+        }
+    }
+
+    /** Returns whether retained records are missing after a complete segment whose batches end at an offset. */
+    boolean lacksOffsetsAfter(LogSegment segment, long lastEnd) {
+        long wanted = tier.skipGap(Math.max(lastEnd, log.start()));
+        return wanted < log.endOf(segment) && cold.find(wanted, segment).isEmpty();
+    }
+
+    /** Excludes side logs, because a recovery does not declare the gaps that it leaves in them. */
+    boolean hasKnownEnd(LogSegment segment) {
+        return log.isComplete(segment)
+                && !segment.file().getParent().getFileName().toString().contains(".");
+    }
+
+    /** Appends to a deleted file succeed while it is open, and a checkpoint is about to discard their other copy. */
+    void rescueIfDeleted(LogSegment segment) {
+        try {
+            segment.requireFile();
+        } catch (IOException damage) {
+            report(segment, damage);
+            try {
+                SegmentRescue.run(log, segment);
+            } catch (IOException e) {
+                // The repair tries again and reports the cause. Failing here would stop the whole shard.
+            }
+        }
+    }
+}

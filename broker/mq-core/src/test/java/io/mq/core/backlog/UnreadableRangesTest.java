@@ -1,0 +1,91 @@
+package io.mq.core.backlog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class UnreadableRangesTest {
+    private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
+
+    private final Backlog backlog = Backlog.beginning(QUEUE, 0);
+
+    private void admit(long from, long to, Arrival... arrivals) {
+        backlog.lease(new LeaseCommand(
+                QUEUE, 0, RetryPolicy.DEFAULTS, new Admission(from, to, List.of(arrivals)), List.of()));
+    }
+
+    private void admitUnreadable(long from, long to) {
+        admit(from, to, Arrival.unreadable(from, to, 0));
+    }
+
+    private void settle(long offset, SettlementAction action) {
+        backlog.settle(
+                new SettleCommand(QUEUE, 0, RetryPolicy.DEFAULTS, List.of(new MessageSettlement(offset, 0, action))));
+    }
+
+    private static List<String> ranges(Backlog of) {
+        return of.damaged(0, 10).stream()
+                .map(item -> item.offset() + "-" + item.end())
+                .toList();
+    }
+
+    @Test
+    void adjacentRangesShareOneSlotAndSurviveACheckpoint() {
+        admitUnreadable(0, 5000);
+        admitUnreadable(4000, 9_000_000);
+
+        Map<Long, ByteBuffer> pages = new HashMap<>();
+        backlog.takeChanges().forEach((number, page) -> page.ifPresent(bytes -> pages.put(number, bytes)));
+        Backlog loaded = Backlog.load(QUEUE, pages);
+
+        assertThat(ranges(loaded)).containsExactly("0-9000000");
+        assertThat(loaded.countMessages(Status.PARKED)).isEqualTo(9_000_000);
+        assertThat(loaded.footprint().used()).isLessThan(5000);
+    }
+
+    @Test
+    void repairedPartReturnsOnlyOnce() {
+        admitUnreadable(0, 5000);
+
+        admit(2000, 2002, new Arrival(2001, 7, 1, 0, 0));
+        assertThat(backlog.count(Status.READY)).isOne();
+        settle(2001, SettlementAction.SKIP);
+        admit(2000, 2002, new Arrival(2001, 7, 1, 0, 0));
+
+        assertThat(backlog.count(Status.READY)).isZero();
+        assertThat(backlog.total(DeliveryState.FILTERED)).isOne();
+        assertThat(ranges(backlog)).containsExactly("0-2000", "2002-5000");
+    }
+
+    @Test
+    void deletionsTakeOnlyTheirPartOfARange() {
+        admitUnreadable(0, 100);
+        settle(0, SettlementAction.FREE);
+        backlog.redrive(new RedriveCommand(QUEUE, 0, RedriveCommand.Step.START, Optional.empty(), 1000, 1));
+
+        backlog.truncated(QUEUE.partition(), 10);
+        backlog.purge().trim(20);
+        assertThat(backlog.purge().skip(25)).isEqualTo(5);
+
+        assertThat(ranges(backlog)).containsExactly("25-100");
+        assertThat(backlog.total(DeliveryState.REMOVED)).isEqualTo(20);
+        settle(25, SettlementAction.SKIP);
+        assertThat(backlog.total(DeliveryState.SKIPPED)).isEqualTo(80);
+    }
+}

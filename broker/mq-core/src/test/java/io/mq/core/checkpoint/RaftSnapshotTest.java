@@ -1,0 +1,374 @@
+package io.mq.core.checkpoint;
+
+import static io.mq.core.broker.shard.ShardDataFixture.NOW;
+import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
+import static io.mq.core.broker.shard.ShardDataFixture.payloads;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.mq.core.broker.shard.RaftJournalSource;
+import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.LogPosition;
+import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.journal.JournalListener;
+import io.mq.core.journal.RaftJournalConfig;
+import io.mq.core.journal.SimulatedRaftLog;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.queue.DelayIndex;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A snapshot is installed completely or not at all, and the sender keeps its files during the transfer. */
+class RaftSnapshotTest {
+
+    private static final RaftJournalConfig CONFIG = new RaftJournalConfig(32 << 10, 8 << 10, 1 << 20, 4);
+
+    private final SimulatedRaftLog log = new SimulatedRaftLog();
+    private final Random random = new Random(1);
+    private Node sender;
+    private Node receiver;
+    private Topic topic;
+
+    private static final class Node {
+        private final SimulatedDisk disk = new SimulatedDisk();
+        private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        private final ShardDataFixture fixture;
+        private SimulatedRaftLog.Member member;
+
+        Node(SimulatedRaftLog log) {
+            fixture = ShardDataFixture.open(
+                    disk,
+                    store,
+                    new RaftJournalSource(
+                            CONFIG,
+                            JournalListener.NONE,
+                            checkpoint -> replica -> member = log.join(replica, checkpoint),
+                            Thread::new));
+        }
+
+        List<Path> segments() {
+            return disk.files().stream()
+                    .filter(file -> file.toString().contains("/shards/")
+                            && file.toString().endsWith(".log"))
+                    .toList();
+        }
+
+        LogPosition install(IncomingRaftSnapshot snapshot) throws IOException {
+            return fixture.data().install(snapshot, member.replica());
+        }
+    }
+
+    @BeforeEach
+    void fillSender() throws IOException {
+        sender = new Node(log);
+        receiver = new Node(log);
+        sender.member.lead();
+        topic = create("t");
+        publish("m", 60);
+        sender.fixture.data().checkpoint();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        sender.fixture.close();
+        receiver.fixture.close();
+    }
+
+    private Topic create(String name) {
+        return sender.fixture
+                .data()
+                .journal()
+                .submit(new CreateTopicCommand(name, 1, TopicConfig.DEFAULTS, SEGMENT_BYTES, NOW))
+                .join()
+                .topic();
+    }
+
+    private void publish(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            sender.fixture
+                    .data()
+                    .journal()
+                    .submit(ShardDataFixture.append(topic.partition(0), prefix + i + ".".repeat(200)))
+                    .join();
+        }
+    }
+
+    /** Advances the log start past all messages but the last. */
+    private void advanceStart() {
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new AdvanceLogStartCommand(topic.partition(0), 59))
+                .join();
+    }
+
+    private OutgoingSnapshot open() throws IOException {
+        return sender.fixture.data().checkpointer().openSnapshot();
+    }
+
+    private List<String> received() {
+        return payloads(receiver.fixture.log(topic.partition(0)));
+    }
+
+    @Test
+    void snapshotIncludesScheduledMessages() throws IOException {
+        PartitionId side = topic.partition(0).side(SideLogKind.DAY);
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
+                .join();
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new ScheduleCommand(
+                        side, 7, ShardDataFixture.append(side, "tomorrow").batch()))
+                .join();
+        sender.fixture.data().checkpoint();
+
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+
+        assertThat(payloads(receiver.fixture.log(side))).containsExactly("tomorrow");
+        assertThat(receiver.fixture.data().state().delayIndexes().all().map(DelayIndex::waiting))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void receiverGetsTheSendersStateAndAppliesLaterEntries() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            LogPosition installed =
+                    receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+            assertThat(installed).isEqualTo(snapshot.position());
+        }
+        assertThat(received()).hasSize(60).isEqualTo(payloads(sender.fixture.log(topic.partition(0))));
+        assertThat(receiver.store.load()).isEqualTo(sender.store.load());
+        assertThat(receiver.disk.files()).noneMatch(file -> file.toString().contains("incoming"));
+        publish("later", 1);
+        // The simulated Raft log delivers all entries from the first. The receiver skips those that the snapshot
+        // contains.
+        receiver.member.deliver(Integer.MAX_VALUE);
+        assertThat(received()).hasSize(61);
+    }
+
+    @Test
+    void installDiscardsTheReceiversPreviousData() throws IOException {
+        receiver.member.deliver(30);
+        receiver.fixture.data().checkpoint();
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new DeleteTopicCommand(topic.id()))
+                .join();
+        create("other");
+        sender.fixture.data().checkpoint();
+        assertThat(receiver.segments()).isNotEmpty();
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(receiver.fixture.topic("t")).isEmpty();
+        assertThat(receiver.fixture.topic("other")).isPresent();
+        assertThat(receiver.segments()).isEmpty();
+    }
+
+    @Test
+    void outdatedSnapshotIsNotInstalled() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            publish("later", 1);
+            receiver.member.deliver(Integer.MAX_VALUE);
+            LogPosition installed =
+                    receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+            assertThat(installed.index()).isGreaterThan(snapshot.position().index());
+        }
+        assertThat(received()).hasSize(61);
+    }
+
+    @Test
+    void corruptSegmentIsRejectedAndFetchedAgain() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot damaged = RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+            Path segment = receiver.disk.files().stream()
+                    .filter(file -> file.toString().contains("incoming")
+                            && file.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow();
+            receiver.disk.flipBit(segment, 8 * 100);
+            assertThatIOException()
+                    .isThrownBy(() -> receiver.install(damaged))
+                    .isInstanceOf(CorruptFileException.class);
+            assertThat(receiver.fixture.topic("t")).isEmpty();
+            assertThat(receiver.fixture.data().journal().isHealthy()).isTrue();
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(received()).hasSize(60);
+    }
+
+    @Test
+    void corruptStateImageIsRejected() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot damaged = RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+            receiver.disk.flipBit(receiver.fixture.directory().incoming().resolve("image"), 100);
+            assertThatIOException()
+                    .isThrownBy(() -> receiver.install(damaged))
+                    .isInstanceOf(CorruptFileException.class);
+        }
+        assertThat(receiver.fixture.data().journal().isHealthy()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void snapshotThatLacksASegmentIsRejected(int missingPiece) throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+            List<SnapshotPiece> pieces = new ArrayList<>(snapshot.pieces());
+            pieces.remove(missingPiece);
+            IncomingRaftSnapshot lacking = IncomingRaftSnapshot.begin(receiver.fixture.directory(), pieces);
+            ByteBuffer image = ByteBuffer.allocate((int) snapshot.image().bytes());
+            snapshot.read(0, 0, image);
+            lacking.append(0, image.flip());
+            assertThatIOException()
+                    .isThrownBy(() -> receiver.install(lacking))
+                    .withMessageContaining("the sender lacks offsets");
+        }
+        assertThat(receiver.fixture.data().journal().isHealthy()).isTrue();
+    }
+
+    @Test
+    void damagedSegmentDoesNotReplaceASoundOne() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+            Map<String, Long> damaged = Map.of(snapshot.pieces().get(1).name(), 1L);
+            assertThatIOException()
+                    .isThrownBy(
+                            () -> IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), damaged))
+                    .withMessageContaining("waiting for the sender to repair it");
+        }
+    }
+
+    @Test
+    void incompleteSnapshotIsRejected() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot begun = IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces());
+            assertThatIOException().isThrownBy(() -> receiver.install(begun));
+            begun.append(0, ByteBuffer.wrap(new byte[] {1}));
+            assertThatIOException()
+                    .isThrownBy(() -> receiver.install(begun))
+                    .withMessageStartingWith(
+                            "1 of %d bytes".formatted(snapshot.pieces().get(0).bytes()));
+        }
+    }
+
+    @Test
+    void interruptedTransferIsResumed() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+        }
+        publish("later", 20);
+        sender.fixture.data().checkpoint();
+        try (OutgoingSnapshot next = open()) {
+            IncomingRaftSnapshot again = IncomingRaftSnapshot.begin(receiver.fixture.directory(), next.pieces());
+            assertThat(again.receivedBytes(0)).isZero();
+            for (int piece = 1; piece < 4; piece++) {
+                assertThat(again.receivedBytes(piece))
+                        .isEqualTo(next.pieces().get(piece).bytes());
+            }
+            receiver.install(RaftSnapshotTransfer.fetch(next, receiver.fixture.directory(), random));
+        }
+        assertThat(received()).hasSize(80);
+    }
+
+    @Test
+    void senderKeepsSegmentsUntilTheSnapshotIsClosed() throws IOException {
+        List<Path> lent = sender.segments();
+        try (OutgoingSnapshot snapshot = open()) {
+            advanceStart();
+            sender.fixture.data().checkpoint();
+            sender.fixture
+                    .data()
+                    .journal()
+                    .submit(new DeleteTopicCommand(topic.id()))
+                    .join();
+            sender.fixture.data().checkpoint();
+            assertThat(sender.segments()).containsAll(lent);
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(received()).hasSize(60);
+        assertThat(sender.fixture.data().checkpointer().isCheckpointRequested()).isTrue();
+        sender.fixture.data().checkpoint();
+        assertThat(sender.segments()).isEmpty();
+        assertThat(sender.disk.files()).noneMatch(file -> file.toString().contains("outgoing"));
+    }
+
+    @Test
+    void snapshotOmitsSegmentsBeforeTheLogStart() throws IOException {
+        advanceStart();
+        sender.fixture.data().checkpoint();
+        try (OutgoingSnapshot snapshot = open()) {
+            assertThat(snapshot.pieces()).hasSize(2);
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(received()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "../../etc/passwd",
+                "a/0/../../../../00000000000000000000.log",
+                "../0/00000000000000000000.log",
+                "a/0/00000000000000000000.index",
+                "/a/0/00000000000000000000.log",
+                "complete",
+                ""
+            })
+    void rejectsPathTraversalAndUnexpectedFileNames(String name) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new SnapshotPiece(name, 1))
+                .withMessageContaining(name);
+    }
+
+    @Test
+    void acceptsValidSegmentPaths() {
+        assertThat(Stream.of("orders-1", "a.b_c-12")
+                        .map(name -> new SnapshotPiece(name + "/0/" + "0".repeat(20) + ".log", 0)))
+                .hasSize(2);
+    }
+
+    @Test
+    void emptySegmentIsTransferred() throws IOException {
+        sender.fixture.data().checkpoint();
+        Path lost = sender.segments().get(0);
+        sender.fixture.directory().disk().replace(lost, new byte[0]);
+        try (OutgoingSnapshot snapshot = open()) {
+            assertThat(snapshot.pieces()).anyMatch(piece -> piece.bytes() == 0);
+            Map<String, Long> damaged = Map.of(snapshot.pieces().get(1).name(), 0L);
+            IncomingRaftSnapshot begun =
+                    IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), damaged);
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, begun, random));
+        }
+        assertThat(receiver.segments()).extracting(Path::getFileName).contains(lost.getFileName());
+    }
+}

@@ -1,0 +1,241 @@
+package io.mq.core.command;
+
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.core.access.AccessEntry;
+import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.connection.OpenConnectionCommand;
+import io.mq.core.command.connection.PutClaimCommand;
+import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.group.AssignPartitionCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.DeleteFencedGroupCommand;
+import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.command.group.DeleteGroupRecordCommand;
+import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AppendCommand;
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.PlacedAppendCommand;
+import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.producer.AdoptProducerCommand;
+import io.mq.core.command.producer.ExpireProducersCommand;
+import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.CopyMessagesCommand;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.PurgeQueueCommand;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.StoreDueTimesCommand;
+import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
+import io.mq.core.command.store.CommitSnapshotCommand;
+import io.mq.core.command.store.CutCommand;
+import io.mq.core.command.store.ResumeRetentionCommand;
+import io.mq.core.command.topic.AlterTopicCommand;
+import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.command.topic.MirrorTopicCommand;
+import io.mq.core.command.topic.PutTopicCommand;
+import io.mq.core.command.transaction.AbortCommand;
+import io.mq.core.command.transaction.DecideCommand;
+import io.mq.core.command.transaction.EncryptPreparedCommand;
+import io.mq.core.command.transaction.ExpireTransactorsCommand;
+import io.mq.core.command.transaction.ForgetTransactionCommand;
+import io.mq.core.command.transaction.PrepareCommand;
+import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionHeader;
+import io.mq.core.command.transaction.TransactionParts;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.Placement;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.SideLogKind;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicKey;
+import io.mq.core.message.TopicSetting;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** One command of each type. Its fields have distinct values, so that swapping two of them changes the bytes. */
+final class CommandSamples {
+
+    private static final PartitionId PARTITION = new PartitionId(7, 2);
+    private static final PartitionId SIDE = PARTITION.side(SideLogKind.HOUR);
+    private static final QueueId QUEUE = new QueueId("g", PARTITION);
+    private static final long NOW = 1_767_225_600_123L;
+    private static final Instant TIME = Instant.ofEpochMilli(NOW);
+    private static final RecordBatch BATCH = Records.stamped(5, NOW, Records.record("key", "payload"));
+    private static final RetryPolicy RETRIES = new RetryPolicy(
+            2, Duration.ofSeconds(1), Duration.ofSeconds(9), RetryPolicy.AfterLastAttempt.DEAD_LETTER, 3);
+    private static final AccessEntry.Key RULE = new AccessEntry.Key(AccessEntry.Type.RULE, "r");
+
+    private static final TopicConfig FIRST = new TopicConfig(
+            Optional.of(Duration.ofDays(7)), OptionalLong.of(1L << 40), OptionalInt.of(1 << 20), Optional.empty());
+    private static final TopicConfig BASIC =
+            new TopicConfig(FIRST.retention(), FIRST.retentionBytes(), FIRST.messageBytesMax(), Optional.of(true));
+    private static final TopicConfig EXPIRING =
+            BASIC.with(TopicSetting.TTL, Duration.ofDays(1)).with(TopicSetting.KEEP_UNSETTLED, false);
+    private static final TopicConfig TIERED = EXPIRING.withLocalRetention(Duration.ofHours(1));
+    private static final TopicConfig DELETING = BASIC.with(TopicSetting.DELETE_SETTLED, true);
+
+    private static final TransactionHeader HEADER =
+            new TransactionHeader("t", 3, 4, "x", "Zoë", Optional.empty(), List.of(1, 2));
+    private static final TransactionParts PARTS = new TransactionParts(
+            List.of(new TransactionParts.BatchPart(SIDE, 5, BATCH)),
+            List.of(new TransactionParts.AckPart(QUEUE, RETRIES, List.of(new TransactionParts.Ack(6, 7)))),
+            List.of(new TransactionParts.OffsetPart("g", PARTITION, 10, "n", OptionalLong.of(9), OptionalLong.of(8))));
+
+    private CommandSamples() {}
+
+    static Command<?> of(CommandType type) {
+        return switch (type) {
+            case APPEND -> new AppendCommand(PARTITION, BATCH);
+            case ENCRYPTED_APPEND -> new AppendCommand(PARTITION, batchWithAllFlags());
+            case PLACED_APPEND -> PlacedAppendCommand.of(new AppendCommand(PARTITION, BATCH));
+            case ADVANCE_LOG_START -> new AdvanceLogStartCommand(PARTITION, 3);
+            case DELETE_SETTLED -> new DeleteSettledCommand(PARTITION, 3);
+            case TRIM -> new TrimCommand(PARTITION, 3, NOW);
+            case CREATE_TOPIC_1 -> create(FIRST, 1);
+            case CREATE_TOPIC -> create(BASIC, 1);
+            case CREATE_TOPIC_IN_SHARDS -> create(BASIC, 2);
+            case CREATE_TOPIC_WITH_LIFETIME -> create(EXPIRING, 1);
+            case CREATE_TIERED_TOPIC -> create(TIERED, 2);
+            case CREATE_TOPIC_WITH_DELETE_SETTLED -> create(DELETING, 2);
+            case ALTER_TOPIC_1 -> new AlterTopicCommand(7, 5, FIRST);
+            case ALTER_TOPIC -> new AlterTopicCommand(7, 5, BASIC);
+            case ALTER_TOPIC_WITH_LIFETIME -> new AlterTopicCommand(7, 5, EXPIRING);
+            case ALTER_TIERED_TOPIC -> new AlterTopicCommand(7, 5, TIERED);
+            case ALTER_TOPIC_WITH_DELETE_SETTLED -> new AlterTopicCommand(7, 5, DELETING);
+            case PUT_TOPIC -> new PutTopicCommand(new Topic(9, "t", 2, BASIC, 4096, TIME, 3));
+            case PUT_PLACED_TOPIC -> put(BASIC);
+            case PUT_TOPIC_WITH_LIFETIME -> put(EXPIRING);
+            case PUT_TIERED_TOPIC -> put(TIERED);
+            case PUT_TOPIC_WITH_DELETE_SETTLED -> put(DELETING);
+            case CREATE_TAGGED_TOPIC -> new CreateTopicCommand("t", 3, TIERED.plus(DELETING), 4096, TIME, 2, true);
+            case ALTER_TAGGED_TOPIC -> new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS, true);
+            case PUT_TAGGED_TOPIC -> new PutTopicCommand(put(BASIC).topic(), true, true);
+            case DELETE_TOPIC -> new DeleteTopicCommand(7);
+            case MIRROR_TOPIC -> new MirrorTopicCommand(7, NOW);
+            case COMMIT_OFFSET -> new CommitOffsetCommand("g", PARTITION, 3, "ü", TIME);
+            case COMMIT_IN_GENERATION -> new CommitOffsetCommand("g", PARTITION, 3, "n", TIME, OptionalLong.of(4));
+            case SEEK -> new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)));
+            case ASSIGN_PARTITION -> new AssignPartitionCommand("g", PARTITION, 3);
+            case DELETE_GROUP -> new DeleteGroupCommand("g");
+            case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
+            case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));
+            case DELETE_GROUP_RECORD -> new DeleteGroupRecordCommand("g", TIME);
+            case CONFIGURE_GROUP -> configure("a = 1");
+            case CONFIGURE_STRICT_GROUP -> configure("jms:a = 1");
+            case OPEN_PRODUCER -> new OpenProducerCommand(3, 7, TIME);
+            case OPEN_PRODUCER_AFTER -> new OpenProducerCommand(3, 7, TIME, OptionalInt.of(4));
+            case ADOPT_PRODUCER -> new AdoptProducerCommand(3, 4, 7, TIME);
+            case EXPIRE_PRODUCERS -> new ExpireProducersCommand(List.of(3L, 4L), TIME);
+            case BARRIER -> new BarrierCommand();
+            case PADDING -> new PaddingCommand();
+            case RAISE_LEVEL -> new RaiseLevelCommand(3);
+            case PUT_ACCESS_ENTRY -> putRule("x");
+            case PUT_LARGE_ACCESS_ENTRY -> putRule("x".repeat(32_000));
+            case DELETE_ACCESS_ENTRY -> new DeleteAccessEntryCommand(RULE);
+            case ADD_TOPIC_KEY -> new AddTopicKeyCommand(new TopicKey(7, 3, 4, new byte[] {5, 6}));
+            case USE_MASTER_KEY -> new UseMasterKeyCommand(3);
+            case LEASE -> lease(List.of());
+            case LEASE_CHOSEN -> lease(List.of(new LeaseCommand.Choice(16, 15)));
+            case SETTLE ->
+                new SettleCommand(
+                        QUEUE,
+                        NOW,
+                        RETRIES,
+                        List.of(new SettleCommand.MessageSettlement(
+                                3, 4, SettleCommand.SettlementAction.NACK, Optional.of(Duration.ofMillis(5)), "why")));
+            case COPY_MESSAGES ->
+                new CopyMessagesCommand(
+                        QUEUE,
+                        CopyMessagesCommand.Purpose.EDIT,
+                        List.of(new CopyMessagesCommand.Source(3, new Place(PARTITION, 4), 5)),
+                        SIDE,
+                        BATCH);
+            case REDRIVE -> new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.STOP, Optional.of(List.of(3L)), 4, 5);
+            case PURGE_QUEUE -> new PurgeQueueCommand(QUEUE, 3, NOW);
+            case SCHEDULE -> new ScheduleCommand(SIDE, NOW, BATCH);
+            case STORE_DUE_TIMES -> new StoreDueTimesCommand(SIDE, 3, BATCH);
+            case UNSCHEDULE ->
+                new UnscheduleCommand(
+                        PARTITION,
+                        List.of(new Place(SIDE, 3)),
+                        Optional.of(BATCH),
+                        List.of(new UnscheduleCommand.NextDue(SIDE, 4, NOW)));
+            case BEGIN_STORE_EPOCH -> new BeginStoreEpochCommand(3);
+            case COMMIT_SNAPSHOT -> new CommitSnapshotCommand(3, 4, NOW);
+            case CUT -> new CutCommand(3, Duration.ofSeconds(2));
+            case RESUME_RETENTION -> new ResumeRetentionCommand();
+            case ADD_TIERED_SEGMENT ->
+                new AddTieredSegmentCommand(new TieredSegment(PARTITION, 3, 4, 5, 6, 8, true, -9));
+            case TRANSACT -> new TransactCommand(HEADER, NOW, PARTS);
+            case PREPARE -> new PrepareCommand(HEADER.forParticipants(5), NOW, PARTS);
+            case DECIDE -> new DecideCommand("t", true, false, NOW);
+            case ABORT -> new AbortCommand(3, 4, "ann", NOW);
+            case FORGET_TRANSACTION -> new ForgetTransactionCommand("t", ForgetTransactionCommand.Scope.HEURISTIC);
+            case EXPIRE_TRANSACTORS -> new ExpireTransactorsCommand(List.of(3L, 4L), NOW);
+            case ENCRYPT_PREPARED -> new EncryptPreparedCommand("t", 4, 3, List.of(BATCH));
+            case OPEN_CONNECTION -> new OpenConnectionCommand(3, "ann", true);
+            case PUT_CLAIM -> new PutClaimCommand(new Claim(3, 4, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 5));
+            case RELEASE_CLAIM -> new ReleaseClaimCommand(3, Claim.State.DELETING, 4);
+        };
+    }
+
+    private static RecordBatch batchWithAllFlags() {
+        byte[] header = new byte[RecordBatch.HEADER_BYTES];
+        Arrays.fill(header, (byte) -1);
+        return RecordBatch.wrap(ByteBuffer.wrap(header));
+    }
+
+    private static CreateTopicCommand create(TopicConfig config, int shards) {
+        return new CreateTopicCommand("t", 3, config, 4096, Instant.ofEpochMilli(2), shards);
+    }
+
+    private static PutTopicCommand put(TopicConfig config) {
+        Placement placement = new Placement(List.of(List.of(new Placement.Part(0, 2), new Placement.Part(70, 1))));
+        return new PutTopicCommand(new Topic(9, "t", 2, config, 4096, TIME, 3, placement), true);
+    }
+
+    private static ConfigureGroupCommand configure(String filter) {
+        return new ConfigureGroupCommand(
+                "g",
+                Optional.of(GroupSettings.DEFAULTS),
+                GroupSettings.DEFAULTS.asQueue().withFilter(filter),
+                NOW);
+    }
+
+    private static PutAccessEntryCommand putRule(String value) {
+        return new PutAccessEntryCommand(
+                new AccessEntry(RULE, Map.of("a", value)), PutAccessEntryCommand.Expected.SOMETHING);
+    }
+
+    private static LeaseCommand lease(List<LeaseCommand.Choice> choices) {
+        var admission = new LeaseCommand.Admission(1, 4, List.of(new LeaseCommand.Arrival(3, 5, 6, 7, 8)));
+        var demand =
+                new LeaseCommand.LeaseDemand(new LeaseCommand.Lease(9, 10, "w", 11), 12, 13, 14, true, false, choices);
+        return new LeaseCommand(QUEUE, NOW, RETRIES, admission, List.of(demand));
+    }
+}

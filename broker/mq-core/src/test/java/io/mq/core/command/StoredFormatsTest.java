@@ -1,0 +1,71 @@
+package io.mq.core.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.GoldenFiles;
+import io.mq.core.command.codec.CommandCodec;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HexFormat;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compares commands and stored enums with the files in {@code golden/}, because every later version must read them. */
+class StoredFormatsTest {
+
+    private static final Properties COMMANDS = GoldenFiles.read("commands");
+    private static final Properties ENUMS = GoldenFiles.read("enums");
+
+    /** A repeated byte, such as {@code (00*32768)}. */
+    private static final Pattern RUN = Pattern.compile("\\((..)\\*(\\d+)\\)");
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CREATE_TOPIC_1", "ALTER_TOPIC_1"})
+    void sampleIsWrittenAsTheGoldenBytes(CommandType type) {
+        Command<?> sample = CommandSamples.of(type);
+
+        assertThat(sample.type()).isEqualTo(type);
+        assertThat(encoded(sample)).as("%s in golden/commands.properties", type).isEqualTo(goldenHex(type));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void goldenBytesAreReadAsTheSample(CommandType type) {
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(type)));
+
+        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN)))
+                .usingRecursiveComparison()
+                .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), RecordBatch.class)
+                .isEqualTo(CommandSamples.of(type));
+    }
+
+    @Test
+    void storedEnumsKeepTheirNamesAndOrder() throws ClassNotFoundException {
+        for (String name : ENUMS.stringPropertyNames()) {
+            String constants = Stream.of(Class.forName("io.mq." + name).getEnumConstants())
+                    .map(constant -> ((Enum<?>) constant).name())
+                    .collect(Collectors.joining(" "));
+
+            assertThat(constants).as("%s in golden/enums.properties", name).isEqualTo(ENUMS.getProperty(name));
+        }
+    }
+
+    private static String encoded(Command<?> command) {
+        ByteBuffer bytes = ByteBuffer.allocate(CommandCodec.sizeOf(command)).order(ByteOrder.LITTLE_ENDIAN);
+        CommandCodec.encode(command, bytes);
+        return HexFormat.of().formatHex(bytes.array());
+    }
+
+    private static String goldenHex(CommandType type) {
+        return RUN.matcher(COMMANDS.getProperty(type.name(), ""))
+                .replaceAll(run -> run.group(1).repeat(Integer.parseInt(run.group(2))));
+    }
+}

@@ -1,0 +1,85 @@
+package io.mq.core.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.PartitionId;
+import io.mq.core.storage.LogFixture;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LogReaderTest {
+
+    private final List<IOException> reported = new ArrayList<>();
+    private final LogReaders readers = new LogReaders(
+            new SliceDecryptor(id -> {
+                throw new AssertionError("nothing is encrypted");
+            }),
+            new MemoryAccount(Share.BATCH_CACHE, 9 << 20),
+            reported::add);
+
+    private LogReader readerOf(LogFixture fixture) {
+        return readers.of(new PartitionId(1, 0), fixture.log());
+    }
+
+    @Test
+    void unencryptedBatchesStayInTheCallersBuffer() throws IOException {
+        byte[] buffer = new byte[LogFixture.SEGMENT_BYTES];
+        LogReader reader = readers.of(
+                new PartitionId(1, 0),
+                LogFixture.create().append(3).log(),
+                size -> ByteBuffer.wrap(buffer, 0, size).slice(),
+                size -> {
+                    throw new AssertionError("nothing needs a second buffer");
+                });
+
+        LogSlice slice = reader.read(0, 1000, LargeBatches.WHOLE).orThrow();
+
+        assertThat(slice.nextOffset()).isEqualTo(3);
+        Arrays.fill(buffer, (byte) 7);
+        assertThat(slice.bytes().get(0)).isEqualTo((byte) 7);
+    }
+
+    @Test
+    void endOfTheLogDiffersFromAnOffsetOutsideIt() throws IOException {
+        LogReader reader = readerOf(LogFixture.create().append(3));
+
+        assertThat(reader.read(3, 1, LargeBatches.SPLIT).orThrow().batches()).isEmpty();
+        ReadResult<LogSlice> outside = reader.read(4, 1, LargeBatches.SPLIT);
+        assertThat(outside.orEmpty()).isEmpty();
+        assertThatThrownBy(outside::orThrow).hasMessageContaining("range of 0 to 3");
+    }
+
+    @Test
+    void damageIsReportedOnlyWhenItFailsACaller() throws IOException {
+        CorruptFileException cause = new CorruptFileException(LogFixture.DIRECTORY, 0, "wrong checksum");
+        ReadResult<LogSlice> read = readerOf(LogFixture.create()).attempt(() -> {
+            throw cause;
+        });
+
+        assertThat(read.unlessDamaged()).isEmpty();
+        assertThat(reported).isEmpty();
+        assertThatThrownBy(read::orEmpty).isInstanceOf(BrokerException.class);
+        assertThat(reported).containsExactly(cause);
+    }
+
+    @Test
+    void downloadIsNeverTakenForDeletionOrDamage() {
+        SegmentNotCachedException miss = new SegmentNotCachedException(new CompletableFuture<>());
+        ReadResult<LogSlice> read = new ReadResult.Downloading<>(miss);
+
+        assertThatThrownBy(read::orEmpty).isSameAs(miss);
+        assertThatThrownBy(read::unlessDamaged).isSameAs(miss);
+    }
+}

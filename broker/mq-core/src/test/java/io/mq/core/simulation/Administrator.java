@@ -1,0 +1,266 @@
+package io.mq.core.simulation;
+
+import static io.mq.core.simulation.model.TopicRules.UNLIMITED;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.User;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.connection.ClaimRequest;
+import io.mq.core.broker.connection.Requester;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupChange;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.PurgeOptions;
+import io.mq.core.simulation.model.ModelGroup;
+import io.mq.core.simulation.model.ModelTopic;
+import io.mq.core.simulation.model.TopicRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Creates, changes, purges and deletes topics and groups. */
+final class Administrator {
+    private static final int TOPICS_MAX = 3;
+    private static final int GROUPS_PER_TOPIC_MAX = 2;
+    private static final PurgeOptions PURGE = new PurgeOptions(false, Optional.empty());
+
+    private final World world;
+    private final Scenario scenario;
+
+    Administrator(World world) {
+        this.world = world;
+        this.scenario = world.scenario;
+    }
+
+    void createTopic() {
+        if (world.topics.size() == TOPICS_MAX) {
+            return;
+        }
+        String name = "t" + world.nextId();
+        int partitions = scenario.oneOf(1, 1, 2, scenario.shards);
+        TopicRules rules = anyRules();
+        TopicConfig config = change(scenario.defaultRules, rules);
+        Topic created = world.insist(
+                        "create " + name + " " + describe(rules),
+                        broker -> broker.topics().create(name, partitions, config))
+                .topic();
+        world.topics.add(new ModelTopic(world.clock, name, created.id(), partitions, rules));
+    }
+
+    private TopicRules anyRules() {
+        return new TopicRules(
+                scenario.uses(Feature.RETENTION_BY_TIME, 40) ? scenario.oneOf(2_000L, 15_000L, 600_000L) : UNLIMITED,
+                scenario.uses(Feature.RETENTION_BY_SIZE, 60)
+                        ? scenario.oneOf(1L, 3_000L, 12_000L)
+                        : scenario.defaultRules.retentionBytes(),
+                scenario.uses(Feature.EXPIRY, 20) ? 10_000 : UNLIMITED,
+                scenario.uses(Feature.TIERING, 75) ? scenario.oneOf(0L, 3_000L, 100_000L) : UNLIMITED,
+                scenario.uses(Feature.KEEP_UNSETTLED, 50),
+                scenario.uses(Feature.DELETE_SETTLED, 50));
+    }
+
+    private static String describe(TopicRules rules) {
+        return rules.toString().replaceAll("\\w+=(false|" + UNLIMITED + ")(, )?", "");
+    }
+
+    /** Returns the settings that differ, or all of them if {@code from} is null. */
+    private static TopicConfig change(TopicRules from, TopicRules to) {
+        return new TopicConfig(
+                        changed(from, to, TopicRules::retentionMillis).map(Duration::ofMillis),
+                        changed(from, to, TopicRules::retentionBytes)
+                                .map(OptionalLong::of)
+                                .orElse(OptionalLong.empty()),
+                        OptionalInt.empty(),
+                        Optional.empty())
+                .withOptional(
+                        TopicSetting.TTL,
+                        changed(from, to, TopicRules::ttlMillis)
+                                .map(ttl -> Duration.ofMillis(ttl == UNLIMITED ? 0 : ttl)))
+                .withOptional(TopicSetting.KEEP_UNSETTLED, changed(from, to, TopicRules::keepUnsettled))
+                .withOptional(
+                        TopicSetting.LOCAL_RETENTION,
+                        changed(from, to, TopicRules::localRetentionMillis).map(Duration::ofMillis))
+                .withOptional(TopicSetting.DELETE_SETTLED, changed(from, to, TopicRules::deleteSettled));
+    }
+
+    private static <T> Optional<T> changed(TopicRules from, TopicRules to, Function<TopicRules, T> setting) {
+        return Optional.of(setting.apply(to)).filter(value -> from == null || !value.equals(setting.apply(from)));
+    }
+
+    void alterTopic(ModelTopic topic) {
+        alter(topic, topic.rules(), anyRules());
+    }
+
+    /** Sets all settings, whatever the topic has now. */
+    void setRules(ModelTopic topic, TopicRules rules) {
+        alter(topic, null, rules);
+    }
+
+    private void alter(ModelTopic topic, TopicRules from, TopicRules to) {
+        world.insist(
+                "alter " + topic + " " + describe(to),
+                broker -> broker.topics().alter(topic.name(), topic.partitions(), change(from, to)));
+        topic.setRules(to);
+    }
+
+    void replaceTopic(ModelTopic topic) {
+        world.topics.remove(topic);
+        deleteTopic(topic.name());
+        createTopic();
+    }
+
+    void deleteTopic(String name) {
+        world.insist("delete " + name, broker -> broker.topics().delete(name), Reason.TOPIC_NOT_FOUND);
+    }
+
+    void deleteDeadLetters(ModelTopic topic) {
+        world.call(
+                "delete the dead letters of " + topic, broker -> broker.topics().delete(topic.name() + ".dlq"));
+        topic.groups().forEach(ModelGroup::mayHaveLostDeadLetters);
+    }
+
+    void trim(ModelTopic topic) {
+        int partition = scenario.random.nextInt(topic.partitions());
+        trim(
+                topic,
+                partition,
+                scenario.random.nextLong(topic.messagesOf(partition).count() + 1));
+    }
+
+    void trim(ModelTopic topic, int partition, long before) {
+        world.call(
+                "trim " + topic + "/" + partition + " before " + before,
+                broker -> broker.queues()
+                        .purges()
+                        .trim(topic.name(), OptionalInt.of(partition), new StartPosition.AtOffset(before), PURGE));
+        topic.trimmed(partition, before);
+    }
+
+    void createGroup(boolean isQueue) {
+        ModelTopic topic = world.anyTopic();
+        if (topic.groups().size() < GROUPS_PER_TOPIC_MAX) {
+            int attempts = scenario.has(Feature.DEAD_LETTERS) ? scenario.oneOf(1, 2, 5) : 10_000;
+            var options =
+                    new ModelGroup.Options(isQueue, scenario.uses(Feature.FILTERS, 50), attempts, scenario.chance(40));
+            ModelGroup group = new ModelGroup("g" + world.nextId(), topic, options);
+            configure(group);
+            world.applyRules();
+            topic.groups().add(group);
+        }
+    }
+
+    /** Creates the group if it is missing. */
+    void configure(ModelGroup group) {
+        ModelGroup.Options options = group.options();
+        GroupChange change = new GroupChange()
+                .kind(group.isQueue() ? GroupRecord.Kind.QUEUE : GroupRecord.Kind.LOG)
+                .filter(options.isFiltered() ? scenario.oneOf("", "jms:") + Publishers.FILTER : "");
+        if (group.isQueue()) {
+            change.maxAttempts(options.attemptsMax())
+                    .afterLastAttempt(
+                            options.parksFailures()
+                                    ? RetryPolicy.AfterLastAttempt.PARK_KEY
+                                    : RetryPolicy.AfterLastAttempt.DEAD_LETTER);
+        }
+        world.insist(
+                "configure " + group + " " + options,
+                broker -> broker.groups()
+                        .configurer()
+                        .alter(
+                                group.name(),
+                                change.build(),
+                                List.of(group.topic().name())));
+    }
+
+    void deleteGroup(ModelGroup group) {
+        deleteGroup(group.name());
+        world.applyRules();
+        group.topic().groups().remove(group);
+    }
+
+    void deleteGroup(String name) {
+        world.insist("delete " + name, broker -> broker.groups().delete(name), Reason.GROUP_NOT_FOUND);
+    }
+
+    void purge(ModelGroup group) {
+        world.call(
+                "purge " + group,
+                broker -> broker.queues().purges().purgeGroup(group.name(), Optional.empty(), topic -> true, PURGE));
+        group.purged();
+    }
+
+    void rewind(ModelGroup group) {
+        seek(group, OptionalInt.empty(), StartPosition.EARLIEST);
+        group.rewound();
+    }
+
+    void seek(ModelGroup group, OptionalInt partition, StartPosition to, Reason... accepted) {
+        world.insist(
+                "seek " + group + " " + partition + " to " + to,
+                broker -> broker.groups()
+                        .seek(new SeekRequest(group.name(), group.topic().name(), partition, to, false)),
+                accepted);
+    }
+
+    /** Opens a connection with a claim and abandons it, so that mq must delete what the claim owns. */
+    void abandonClaim(ModelTopic topic) {
+        long connection = world.nextId();
+        long id = world.nextId();
+        ClaimRequest request = scenario.chance(50) || scenario.has(Feature.KEEP_UNSETTLED)
+                ? ClaimRequest.of(connection, id, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0)
+                : ClaimRequest.of(connection, id, Claim.Kind.SHARED_SUBSCRIPTION, "s" + id, topic.name(), "", 0);
+        world.call(
+                "claim a " + request.claim().kind(),
+                broker -> broker.connections()
+                        .open("user", connection, false)
+                        .thenCompose(epoch ->
+                                broker.connections().claims().acquire(new TrustedUser("user", broker), request)));
+    }
+
+    void changeUser() {
+        Set<String> roles = IntStream.range(0, scenario.oneOf(1, 1, 150))
+                .mapToObj(i -> "r".repeat(220) + i)
+                .collect(Collectors.toSet());
+        AccessEntry user = new User("user", Optional.empty(), roles, "").toEntry();
+        world.call(
+                "change a user",
+                broker -> scenario.chance(50)
+                        ? broker.accessEntries().put(user, scenario.oneOf(PutAccessEntryCommand.Expected.values()))
+                        : broker.accessEntries().delete(user.key()));
+    }
+
+    private record TrustedUser(String user, Broker broker) implements Requester {
+        @Override
+        public CompletableFuture<?> createTopic(String name, TopicConfig config) {
+            return broker.topics().create(name, 1, config);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> createGroup(
+                String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
+            return creation.get();
+        }
+
+        @Override
+        public <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
+            return deletion.get();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.mq.core.simulation;
+
+import io.mq.core.file.SimulatedDisk;
+import io.mq.core.simulation.model.ModelGroup;
+import io.mq.core.simulation.model.ModelTopic;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Injects faults, and tells the model what they have destroyed. */
+final class Faults {
+    private final World world;
+    private final Scenario scenario;
+    private final Machine machine;
+    private final Backups backups;
+
+    Faults(World world, Backups backups) {
+        this.world = world;
+        this.scenario = world.scenario;
+        this.machine = world.machine;
+        this.backups = backups;
+    }
+
+    void cutPower() {
+        if (scenario.chance(30)) {
+            machine.cutPower();
+        }
+        // This cut hits an operation in progress, which may be the restart.
+        machine.cutPowerAfter(scenario.random.nextInt(60));
+    }
+
+    void deposeLeader() {
+        int shard = scenario.random.nextInt(scenario.shards);
+        world.log("election in shard " + shard);
+        machine.depose(shard);
+    }
+
+    void fillOrFreeDisk() {
+        if (machine.hasLimit()) {
+            world.log("the disk has space again");
+            machine.removeLimit();
+            return;
+        }
+        long free = scenario.oneOf(0L, 3_000L, scenario.freeBytesMin - 1, scenario.freeBytesMin + 20_000);
+        world.log("the disk has " + free + " bytes free");
+        machine.leaveFree(free);
+    }
+
+    void fillOrFreeStore() {
+        long free = scenario.oneOf(0, 5_000, 1 << 30);
+        world.log("the store has " + free + " bytes free");
+        machine.store.leaveFree(free);
+    }
+
+    void disturbStore() {
+        SimulatedStore.Outage outage = scenario.oneOf(SimulatedStore.Outage.values());
+        Duration length = Duration.ofSeconds(scenario.oneOf(1, 5, 15));
+        world.log("the store is " + outage + " for " + length);
+        machine.store.begin(outage, length);
+    }
+
+    /** The node sees an empty store for a while. The operator then merges the two, so nothing may be lost. */
+    void mountWrongStore() {
+        world.log("the store is swapped for an empty one");
+        Map<String, byte[]> hidden = new TreeMap<>(machine.store.objects());
+        machine.store.objects().clear();
+        world.sleep(scenario.oneOf(1_000, 15_000));
+        world.log("the store is back");
+        hidden.forEach(machine.store.objects()::putIfAbsent);
+    }
+
+    void stepClock() {
+        Duration step = Duration.ofSeconds(scenario.oneOf(-3_600, -5, 10, 120, 90_000));
+        world.log("the clock steps by " + step);
+        world.clock.step(step);
+    }
+
+    void damageFile() {
+        if (scenario.chance(20)) {
+            machine.cutPower();
+        }
+        SimulatedDisk disk = machine.disk();
+        List<Path> segments = Census.segmentFiles(disk);
+        scenario.anyOf(segments)
+                .ifPresent(segment -> inflict(() -> {
+                    Path index = Path.of(segment.toString().replace(".log", scenario.oneOf(".index", ".timeindex")));
+                    Path file = scenario.chance(15) && disk.exists(index) ? index : segment;
+                    boolean isActive = segments.stream()
+                            .noneMatch(other -> other.startsWith(segment.getParent()) && other.compareTo(segment) > 0);
+                    // No program can keep what it goes on writing to a deleted file.
+                    damage(file.toString(), disk.content(file), !(isActive && machine.isRunning()))
+                            .ifPresentOrElse(content -> disk.setContent(file, content), () -> disk.lose(file));
+                }));
+    }
+
+    void damageObject() {
+        NavigableMap<String, byte[]> objects = machine.store.objects();
+        if (scenario.chance(10)) {
+            world.log("FAULT: the store is replaced by an empty one");
+            world.hasDamagedSnapshotState = true;
+            inflict(objects::clear);
+            return;
+        }
+        String pattern = scenario.oneOf("H/tier/.*", "H/(tier|backup|images)/.*|manifests/H.*")
+                .replace("H", backups.history());
+        scenario.anyOf(objects.keySet().stream()
+                        .filter(key -> key.matches(pattern))
+                        .toList())
+                .ifPresent(key -> {
+                    world.hasDamagedSnapshotState |= key.matches("manifests/.*|.*/images/.*");
+                    inflict(() -> objects.compute(
+                            key, (same, old) -> damage(key, old, true).orElse(null)));
+                });
+    }
+
+    /** Returns the damaged content, or empty to delete it. */
+    private Optional<byte[]> damage(String name, byte[] content, boolean mayDelete) {
+        if (mayDelete && scenario.chance(40)) {
+            world.log("FAULT: " + name + " is deleted");
+            return Optional.empty();
+        }
+        int position = scenario.random.nextInt(Math.max(1, content.length));
+        if (content.length == 0 || scenario.chance(40)) {
+            world.log("FAULT: " + name + " is truncated from " + content.length + " to " + position + " bytes");
+            return Optional.of(Arrays.copyOf(content, position));
+        }
+        world.log("FAULT: a bit flips in " + name + " at " + position);
+        byte[] flipped = content.clone();
+        flipped[position] ^= (byte) (1 << scenario.random.nextInt(8));
+        return Optional.of(flipped);
+    }
+
+    private void inflict(Runnable fault) {
+        world.applyRules();
+        Census before = new Census(machine, backups.history());
+        fault.run();
+        Census after = new Census(machine, backups.history());
+        world.hasDamage = true;
+        before.damagedIn(after).forEach(position -> account(position, after.copiesOf(position)));
+    }
+
+    private void account(Census.Position position, ModelTopic.Copies left) {
+        int partition = Integer.parseInt(position.log().split("\\.")[0]);
+        Optional<ModelTopic> topic = world.topics.stream()
+                .filter(each -> each.id() == position.topicId())
+                .findAny();
+        if (topic.isPresent() && !position.log().contains(".")) {
+            topic.get().damaged(partition, position.offset(), left);
+            return;
+        }
+        world.hasLoss |= !left.isLocal();
+        if (topic.isEmpty()) {
+            world.groups().forEach(ModelGroup::mayHaveLostDeadLetters);
+        } else if (position.log().endsWith(".0")) {
+            topic.get().groups().forEach(group -> group.mayHaveLostCopies(partition));
+        } else {
+            topic.get().scheduleDamaged(partition, left.isLocal());
+        }
+    }
+}

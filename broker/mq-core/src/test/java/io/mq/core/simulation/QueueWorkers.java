@@ -1,0 +1,197 @@
+package io.mq.core.simulation;
+
+import io.mq.batch.Record;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.queue.LeasedBatch;
+import io.mq.core.queue.ListedMessage;
+import io.mq.core.queue.Listing;
+import io.mq.core.queue.MessagePlace;
+import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.RedriveRequest;
+import io.mq.core.queue.Selection;
+import io.mq.core.queue.Settlement;
+import io.mq.core.queue.Settlement.Action;
+import io.mq.core.queue.WorkRequest;
+import io.mq.core.simulation.model.ModelGroup;
+import io.mq.core.simulation.model.ModelMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The consumers of queue groups, and the operator who looks after their failed messages. */
+final class QueueWorkers {
+    private final World world;
+    private final Scenario scenario;
+    private final List<Lease> held = new ArrayList<>();
+
+    record Lease(ModelGroup group, ModelMessage message, String token) {
+        @Override
+        public String toString() {
+            return message.toString();
+        }
+    }
+
+    QueueWorkers(World world) {
+        this.world = world;
+        this.scenario = world.scenario;
+    }
+
+    /** Receives some messages, settles most of them, and holds the others. */
+    void work(ModelGroup group) {
+        for (Lease lease : receive(group, scenario.oneOf(1, 3, 8))) {
+            if (scenario.chance(25)) {
+                held.add(lease);
+            } else {
+                settle(List.of(lease), anyAction());
+            }
+        }
+    }
+
+    void settleHeld() {
+        takeHeld().ifPresent(lease -> settle(List.of(lease), anyAction()));
+    }
+
+    Optional<Lease> takeHeld() {
+        Optional<Lease> lease = scenario.anyOf(held);
+        lease.ifPresent(held::remove);
+        return lease;
+    }
+
+    /** Fails all messages that are still held, as a worker does whose database has gone. */
+    void rejectAllHeld() {
+        held.forEach(lease -> settle(List.of(lease), scenario.has(Feature.DEAD_LETTERS) ? Action.REJECT : Action.NACK));
+        held.clear();
+    }
+
+    private Action anyAction() {
+        return scenario.uses(Feature.DEAD_LETTERS, 40)
+                ? scenario.oneOf(Action.REJECT, Action.PARK)
+                : scenario.oneOf(Action.ACK, Action.ACK, Action.ACK, Action.NACK, Action.RELEASE, Action.RENEW);
+    }
+
+    List<Lease> receive(ModelGroup group, int count) {
+        Duration lease = Duration.ofSeconds(scenario.oneOf(2, 100));
+        WorkRequest request = new WorkRequest(group.topic().name(), group.name(), "worker", "test", Optional.of(lease))
+                .withSelection(
+                        scenario.uses(Feature.FILTERS, 20)
+                                ? Selection.parse(scenario.oneOf("", Publishers.FILTER), true, false)
+                                : Selection.PLAIN);
+        var reply = world.machine.call(
+                broker -> broker.queues().receive(request, count, Duration.ZERO).thenCompose(LeasedBatch::open));
+        if (!reply.isOk()) {
+            group.receiveFailed();
+        }
+        List<Lease> leases = reply.toOptional().orElse(List.of()).stream()
+                .map(leased -> new Lease(group, read(group, leased.message()), leased.token()))
+                .toList();
+        world.log("receive for " + group + ": " + (reply.isOk() ? leases : reply));
+        leases.forEach(each -> group.delivered(each.message));
+        return leases;
+    }
+
+    private static ModelMessage read(ModelGroup group, QueuedRecord queued) {
+        return group.topic().read(queued.partition(), queued.offset(), Publishers.payloadOf(queued.record()));
+    }
+
+    /** Settles leases of one group. */
+    void settle(List<Lease> leases, Action action) {
+        ModelGroup group = leases.get(0).group;
+        List<Settlement> settlements = leases.stream()
+                .map(lease -> new Settlement(lease.token, action, Optional.empty(), ""))
+                .toList();
+        var reply = world.machine.call(
+                broker -> broker.queues().settle(group.topic().name(), group.name(), settlements));
+        for (int i = 0; i < leases.size(); i++) {
+            Reply<?> result = reply.isOk()
+                    ? new Reply<>(null, reply.value().get(i).failure().orElse(null))
+                    : reply;
+            ModelMessage message = leases.get(i).message;
+            world.log(action + " " + message + " for " + group + ": " + result);
+            if (result.failedWith(Reason.LEASE_LOST)) {
+                continue;
+            }
+            switch (action) {
+                case ACK -> group.acked(message, result.isOk());
+                case REJECT -> group.rejected(message, result.isOk());
+                case RELEASE -> group.released(message);
+                case NACK, RENEW, PARK -> {}
+            }
+        }
+    }
+
+    void redrive(ModelGroup group) {
+        group.redriven();
+        world.call(
+                "redrive " + group,
+                broker -> broker.queues()
+                        .operations()
+                        .redrive(group.topic().name(), group.name(), RedriveRequest.of(RedriveRequest.Action.START)));
+    }
+
+    /** Edits, frees or skips a dead or parked message. */
+    void triage(ModelGroup group) {
+        scenario.anyOf(list(group, scenario.oneOf(DeliveryState.DEAD, DeliveryState.PARKED), false))
+                .ifPresent(queued -> {
+                    ModelMessage message = read(group, queued);
+                    String topic = group.topic().name();
+                    MessagePlace place = placeOf(queued);
+                    if (scenario.chance(50)) {
+                        List<Record.Header> headers = List.of(new Record.Header("edited", "yes"));
+                        world.call(
+                                "edit " + message + " for " + group,
+                                broker -> broker.queues()
+                                        .operations()
+                                        .edit(topic, group.name(), place, Optional.empty(), headers, Set.of()));
+                    } else if (scenario.chance(50)) {
+                        group.released(message);
+                        world.call(
+                                "free " + message + " for " + group,
+                                broker -> broker.queues().operations().free(topic, group.name(), List.of(place)));
+                    } else {
+                        group.mayHaveDropped(message);
+                        skip(group, List.of(place));
+                    }
+                });
+    }
+
+    /** Applies the manual's remedy for destroyed messages, which block the later messages of their keys. */
+    void skipDestroyed(ModelGroup group) {
+        List<MessagePlace> places = new ArrayList<>();
+        list(group, DeliveryState.PARKED, true).forEach(queued -> places.add(placeOf(queued)));
+        group.owed().forEach(owed -> places.remove(new MessagePlace(owed.partition(), owed.offset())));
+        if (!places.isEmpty()) {
+            skip(group, places);
+        }
+    }
+
+    private void skip(ModelGroup group, List<MessagePlace> places) {
+        world.call(
+                "skip " + places + " for " + group,
+                broker -> broker.queues().operations().skip(group.topic().name(), group.name(), places));
+    }
+
+    private List<QueuedRecord> list(ModelGroup group, DeliveryState state, boolean isDamaged) {
+        Reply<Listing> reply = world.call(
+                "list " + state + " for " + group,
+                broker -> broker.queues()
+                        .operations()
+                        .list(group.topic().name(), group.name(), new Listing.Request(state, "", 1000, "")));
+        return reply.toOptional().stream()
+                .flatMap(listing -> listing.messages().stream())
+                .map(ListedMessage::message)
+                .filter(queued -> isDamaged == (queued.record().lastHeaderValue("mq.damaged") != null))
+                .toList();
+    }
+
+    private static MessagePlace placeOf(QueuedRecord queued) {
+        return new MessagePlace(queued.partition(), queued.offset());
+    }
+
+    /** Forgets the tokens, which on a restored node may belong to other messages. */
+    void restart() {
+        held.clear();
+    }
+}

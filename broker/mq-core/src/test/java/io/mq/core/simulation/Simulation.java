@@ -1,0 +1,159 @@
+package io.mq.core.simulation;
+
+import io.mq.core.command.Command;
+import io.mq.core.simulation.model.ModelGroup;
+import io.mq.core.simulation.model.ModelTopic;
+import io.mq.core.simulation.runtime.Outcome;
+import io.mq.core.simulation.runtime.Scheduler;
+import io.mq.core.simulation.runtime.SimulationClassLoader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** One run: random operations and faults, with a safety check after each, and then the {@link FinalChecks}. */
+public final class Simulation {
+    private final World world;
+    private final Scenario scenario;
+    private final Publishers publishers;
+    private final QueueWorkers workers;
+    private final LogReaders readers;
+    private final TransactionClients transactions;
+    private final Administrator administrator;
+    private final Backups backups;
+    private final Disasters disasters;
+
+    /** Each operation appears as often as its weight says. */
+    private final List<Runnable> operations = new ArrayList<>();
+
+    private Simulation(Scheduler scheduler, long seed) {
+        scenario = new Scenario(seed);
+        world = new World(scheduler, scenario);
+        publishers = new Publishers(world);
+        workers = new QueueWorkers(world);
+        readers = new LogReaders(world);
+        transactions = new TransactionClients(world, publishers, workers);
+        administrator = new Administrator(world);
+        backups = new Backups(world);
+        disasters = new Disasters(world, backups, administrator, () -> {
+            publishers.restart();
+            workers.restart();
+            transactions.restart();
+        });
+    }
+
+    /** Runs a seed. This class must have been loaded by a {@link SimulationClassLoader}. */
+    public static Outcome run(long seed) {
+        Scheduler scheduler = new Scheduler(seed);
+        Set<String> commandTypes = new TreeSet<>();
+        scheduler.trace().onCommand(command -> {
+            String type = ((Command<?>) command).type().name();
+            commandTypes.add(type);
+            scheduler.trace().add("    journal: " + type);
+        });
+        AtomicInteger operationCount = new AtomicInteger();
+        Optional<Throwable> failure = scheduler.run(() -> operationCount.set(new Simulation(scheduler, seed).play()));
+        return new Outcome(failure, scheduler.trace().lines(), operationCount.get(), commandTypes);
+    }
+
+    /** Returns the number of operations. */
+    private int play() {
+        world.log(scenario.toString());
+        world.scheduler.trace().onException(world.machine::rejectBug);
+        addClients();
+        addAdministration();
+        addFaults();
+        disasters.ensureRunning();
+        administrator.createTopic();
+        int count = scenario.oneOf(60, 150, 300);
+        for (int i = 0; i < count; i++) {
+            scenario.anyOf(operations).orElseThrow().run();
+            world.checkDeletions();
+            disasters.ensureRunning();
+        }
+        world.endTransientFaults();
+        if (scenario.chance(30)) {
+            // Caches and open files can hide a loss.
+            world.machine.cutPower();
+        }
+        disasters.ensureRunning();
+        disasters.resumeRetention();
+        transactions.decideAll();
+        new FinalChecks(world, readers, workers, administrator, backups).run();
+        world.machine.stop();
+        return count;
+    }
+
+    private void addClients() {
+        add(40, publishers::publish);
+        add(20, () -> world.sleep(scenario.oneOf(5, 100, 300, 1_000, 2_500)));
+        add(4, onTopic(readers::fetch));
+        add(3, publishers::publishIdempotently, Feature.IDEMPOTENT_PRODUCERS);
+        add(1, publishers::scheduleMany, Feature.DELAY, Feature.LARGE_BATCHES);
+        add(2, publishers::cancelScheduled, Feature.DELAY);
+        add(6, onGroup(false, group -> readers.consume(group, scenario.oneOf(2, 20), 100)), Feature.LOG_GROUPS);
+        add(20, onGroup(true, workers::work), Feature.QUEUE_GROUPS);
+        add(4, workers::settleHeld, Feature.QUEUE_GROUPS);
+        add(3, onGroup(true, workers::redrive), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
+        add(3, onGroup(true, workers::triage), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
+        add(5, transactions::transact, Feature.TRANSACTIONS);
+        add(4, transactions::prepare, Feature.TRANSACTIONS);
+        add(3, transactions::decideOne, Feature.TRANSACTIONS);
+    }
+
+    private void addAdministration() {
+        add(1, administrator::createTopic);
+        add(2, onTopic(administrator::alterTopic));
+        add(3, () -> administrator.createGroup(false), Feature.LOG_GROUPS);
+        add(6, () -> administrator.createGroup(true), Feature.QUEUE_GROUPS);
+        add(1, onTopic(administrator::trim), Feature.PURGE);
+        add(1, onGroup(true, administrator::purge), Feature.PURGE);
+        add(1, onGroup(scenario.chance(50), administrator::rewind), Feature.PURGE);
+        add(1, onTopic(administrator::replaceTopic), Feature.DELETE_TOPICS_AND_GROUPS);
+        add(1, onTopic(administrator::deleteDeadLetters), Feature.DELETE_TOPICS_AND_GROUPS);
+        add(1, onGroup(scenario.chance(50), administrator::deleteGroup), Feature.DELETE_TOPICS_AND_GROUPS);
+        add(1, onTopic(administrator::abandonClaim), Feature.CLAIMS_AND_USERS);
+        add(1, administrator::changeUser, Feature.CLAIMS_AND_USERS);
+        add(6, backups::startJob, Feature.SNAPSHOTS);
+        add(1, disasters::restart);
+    }
+
+    private void addFaults() {
+        Faults faults = new Faults(world, backups);
+        add(2, faults::cutPower, Feature.POWER_CUTS);
+        add(2, faults::deposeLeader, Feature.SHARDS);
+        add(3, faults::fillOrFreeDisk, Feature.FULL_DISK);
+        add(2, faults::fillOrFreeStore, Feature.FULL_STORE);
+        add(2, faults::disturbStore, Feature.STORE_ERRORS);
+        add(1, faults::mountWrongStore, Feature.STORE_ERRORS, Feature.DAMAGED_OBJECTS);
+        add(2, faults::stepClock, Feature.CLOCK_STEPS);
+        add(1, faults::damageFile, Feature.DAMAGED_FILES);
+        add(2, faults::damageObject, Feature.DAMAGED_OBJECTS);
+        add(1, disasters::loseState, Feature.RECOVER);
+        add(1, disasters::restore, Feature.RESTORE, Feature.SNAPSHOTS);
+        add(2, new Clones(world, backups)::copyOrStart, Feature.CLONES, Feature.TIERING);
+    }
+
+    /** Adds an operation if the seed has all its features. The weight varies from seed to seed. */
+    private void add(int weight, Runnable operation, Feature... features) {
+        if (Arrays.stream(features).allMatch(scenario::has)) {
+            operations.addAll(Collections.nCopies(weight * scenario.oneOf(1, 2, 3), operation));
+        }
+    }
+
+    private Runnable onTopic(Consumer<ModelTopic> operation) {
+        return () -> operation.accept(world.anyTopic());
+    }
+
+    private Runnable onGroup(boolean isQueue, Consumer<ModelGroup> operation) {
+        return () -> scenario.anyOf(world.groups().stream()
+                        .filter(group -> group.isQueue() == isQueue)
+                        .toList())
+                .ifPresent(operation);
+    }
+}

@@ -1,0 +1,71 @@
+package io.mq.core.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.batch.Seeds;
+import io.mq.core.command.CommandType;
+import io.mq.core.simulation.runtime.SimulationClassLoader;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("slow")
+class SimulationTest {
+    private static final int SEEDS = 500;
+
+    /** The layouts that a node writes only at old feature levels, or not at all. */
+    private static final Set<CommandType> OBSOLETE = EnumSet.of(
+            CommandType.CREATE_TOPIC_1,
+            CommandType.CREATE_TOPIC,
+            CommandType.CREATE_TOPIC_IN_SHARDS,
+            CommandType.CREATE_TOPIC_WITH_LIFETIME,
+            CommandType.CREATE_TIERED_TOPIC,
+            CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED,
+            CommandType.ALTER_TOPIC_1,
+            CommandType.ALTER_TOPIC,
+            CommandType.ALTER_TOPIC_WITH_LIFETIME,
+            CommandType.ALTER_TIERED_TOPIC,
+            CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED,
+            CommandType.PUT_TOPIC,
+            CommandType.PUT_PLACED_TOPIC,
+            CommandType.PUT_TOPIC_WITH_LIFETIME,
+            CommandType.PUT_TIERED_TOPIC,
+            CommandType.PUT_TOPIC_WITH_DELETE_SETTLED);
+
+    /** Each seed has its own timeout, because a campaign can have any length. */
+    @Test
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
+    void everyMessageIsAccountedForAndEveryCommandTypeIsProduced() throws Exception {
+        Campaign campaign = new Campaign(Path.of("target", "simulation"));
+        for (long seed : Seeds.of(SEEDS).toArray()) {
+            campaign.run(seed, !Seeds.areMany());
+        }
+        System.out.println(campaign.summary());
+
+        assertThat(campaign.failures())
+                .as("failed seeds; replay one with -Dmq.test.seed")
+                .isEmpty();
+        if (Seeds.areMany()) {
+            assertThat(CommandType.values())
+                    .as("command types that no operation of the simulation produces")
+                    .filteredOn(type ->
+                            !OBSOLETE.contains(type) && !campaign.commandTypes().contains(type.name()))
+                    .isEmpty();
+        }
+    }
+
+    /** A new class loader gives enums and classes other identity hashes, as another JVM would. */
+    @Test
+    void seedsReplayExactly() throws Exception {
+        ClassLoader other = new SimulationClassLoader();
+        for (long seed = 1; seed <= 10; seed++) {
+            assertThat(Campaign.simulate(other, seed).trace())
+                    .as("seed %d", seed)
+                    .isEqualTo(Campaign.simulate(Campaign.LOADER, seed).trace());
+        }
+    }
+}

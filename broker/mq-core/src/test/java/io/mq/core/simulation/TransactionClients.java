@@ -1,0 +1,122 @@
+package io.mq.core.simulation;
+
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.broker.transaction.TransactionState;
+import io.mq.core.error.Reason;
+import io.mq.core.simulation.model.ModelMessage;
+import io.mq.core.simulation.model.ModelMessage.Presence;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** The clients that publish and ack in local transactions, and an XA transaction manager. */
+final class TransactionClients {
+    private static final String USER = "user";
+
+    private final World world;
+    private final Publishers publishers;
+    private final QueueWorkers workers;
+    private final Map<String, Work> prepared = new LinkedHashMap<>();
+
+    private record Work(List<Publishers.Draft> drafts, Optional<QueueWorkers.Lease> lease) {
+        TransactionRequest toRequest(Optional<RequestId> id) {
+            return new TransactionRequest(
+                    id,
+                    drafts.stream()
+                            .map(draft -> new TransactionRequest.Publish(
+                                    draft.topic().name(),
+                                    OptionalInt.of(draft.partition()),
+                                    List.of(),
+                                    Optional.of(draft.batch()),
+                                    draft.due()))
+                            .toList(),
+                    lease.stream()
+                            .map(held -> new TransactionRequest.Acks(
+                                    held.group().topic().name(), held.group().name(), List.of(held.token())))
+                            .toList(),
+                    List.of());
+        }
+
+        void ended(Presence presence) {
+            drafts.forEach(draft -> draft.setPresence(presence));
+            if (presence != Presence.ABSENT) {
+                // Not confirmed, because a seek may have replaced the lease while the transaction was prepared.
+                lease.ifPresent(held -> held.group().acked(held.message(), false));
+            }
+        }
+    }
+
+    TransactionClients(World world, Publishers publishers, QueueWorkers workers) {
+        this.world = world;
+        this.publishers = publishers;
+        this.workers = workers;
+    }
+
+    private Work newWork() {
+        List<Publishers.Draft> drafts = List.of(publishers.draft(), publishers.draft());
+        drafts.forEach(draft -> draft.messages().forEach(ModelMessage::joinTransaction));
+        return new Work(drafts, workers.takeHeld());
+    }
+
+    void transact() {
+        Work work = newWork();
+        RequestId id = new RequestId(world.nextId(), 1);
+        Reply<?> reply = world.call(
+                "transact " + work, broker -> broker.transactions().transact(USER, work.toRequest(Optional.of(id))));
+        Presence presence = reply.presence();
+        if (!reply.isOk()) {
+            presence = world.call("abort", broker -> broker.transactions().abort(USER, id))
+                    .toOptional()
+                    .map(state -> state == TransactionState.COMMITTED ? Presence.ACKNOWLEDGED : Presence.ABSENT)
+                    .orElse(presence);
+        }
+        work.ended(presence);
+    }
+
+    void prepare() {
+        Work work = newWork();
+        String xid = "xid-" + world.nextId();
+        work.ended(Presence.ABSENT);
+        work.lease.ifPresent(held -> held.group().mayRollBack(held.message()));
+        Reply<?> reply = world.call(
+                "prepare " + xid + " " + work,
+                broker -> broker.transactions().prepare(USER, xid, work.toRequest(Optional.empty())));
+        if (reply.isOk()) {
+            prepared.put(xid, work);
+            work.drafts.forEach(draft -> draft.messages().forEach(ModelMessage::prepared));
+        }
+    }
+
+    void decideOne() {
+        world.scenario.anyOf(List.copyOf(prepared.keySet())).ifPresent(this::decide);
+    }
+
+    private void decide(String xid) {
+        Work work = prepared.remove(xid);
+        boolean isCommit = work != null && world.scenario.chance(70);
+        world.insist(
+                (isCommit ? "commit " : "roll back ") + xid,
+                broker -> broker.transactions().prepared().decide(xid, isCommit, false, owner -> {}),
+                Reason.TRANSACTION_NOT_FOUND);
+        if (isCommit) {
+            work.ended(Presence.ACKNOWLEDGED);
+        }
+    }
+
+    /** Decides all transactions, and rolls back those whose preparation was never confirmed. */
+    void decideAll() {
+        List.copyOf(prepared.keySet()).forEach(this::decide);
+        world.insist(
+                        "list transactions",
+                        broker -> broker.transactions().prepared().list(owner -> true, topic -> true))
+                .forEach(transaction -> decide(transaction.xid()));
+    }
+
+    /** Gives up the transactions, which a restored node may not know. */
+    void restart() {
+        prepared.clear();
+    }
+}

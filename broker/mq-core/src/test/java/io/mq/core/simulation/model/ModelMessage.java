@@ -1,0 +1,155 @@
+package io.mq.core.simulation.model;
+
+import java.util.Optional;
+
+/** One published message. Its {@code mayBe} flags are permissions, which are never withdrawn. */
+public final class ModelMessage {
+    public static final long NO_OFFSET = -1;
+
+    /** What the publisher was told. */
+    public enum Presence {
+        ACKNOWLEDGED,
+        UNKNOWN,
+        /** Refused, cancelled, rolled back, or only prepared. Nobody may see it. */
+        ABSENT
+    }
+
+    /** @param isRed whether the message passes the filter of a filtered group */
+    public record Content(int id, int bytes, Optional<String> key, boolean isRed, long ttlMillis) {
+        public String payload() {
+            String prefix = id + ":";
+            return prefix + Character.toString('a' + id % 26).repeat(bytes);
+        }
+    }
+
+    final ModelTopic topic;
+    final int partition;
+    final Content content;
+    final boolean isScheduled;
+    boolean isTransactional;
+    boolean wasPrepared;
+    Presence presence = Presence.UNKNOWN;
+    long presenceStamp;
+    long offset = NO_OFFSET;
+    long offsetStamp;
+    private long lastSeenOffset;
+
+    /** Lower bounds of the offset and the append time, which are unknown for some messages. */
+    long offsetMin;
+
+    long appendMillisMin;
+
+    /** The shortest time to live that has applied. A queue keeps it even if the topic's setting changes. */
+    long ttlMillisMin;
+
+    boolean mayBeAppended;
+    boolean mayBeDeleted;
+    boolean mayBeEvicted;
+    boolean mayBeExpired;
+    boolean mayBeDuplicated;
+
+    /** A fault has hit some copy. */
+    boolean mayBeDamaged;
+
+    /** A fault has hit the last copy that mq was obliged to keep. */
+    boolean mayBeDestroyed;
+
+    ModelMessage(ModelTopic topic, int partition, Content content, long delayMillis) {
+        this.topic = topic;
+        this.partition = partition;
+        this.content = content;
+        this.ttlMillisMin = content.ttlMillis;
+        this.isScheduled = delayMillis > 0;
+        this.appendMillisMin = topic.clock.millis() + delayMillis;
+    }
+
+    public void joinTransaction() {
+        isTransactional = true;
+    }
+
+    public void prepared() {
+        wasPrepared = true;
+    }
+
+    public void setPresence(Presence told) {
+        presence = told;
+        presenceStamp = topic.clock.stamp();
+    }
+
+    /** Records that mq has acknowledged or delivered the message with this offset. */
+    public void seenAt(long seen) {
+        Violation.require(
+                presence != Presence.ABSENT,
+                "a refused, cancelled or uncommitted message is visible",
+                this + " at " + seen);
+        mayBeAppended |= isDue();
+        Violation.require(mayBeAppended, "a scheduled message is early", this);
+        if (presence == Presence.UNKNOWN) {
+            setPresence(Presence.ACKNOWLEDGED);
+        }
+        lastSeenOffset = seen;
+        if (offset != seen && !mayBeDuplicated) {
+            Violation.require(offset == NO_OFFSET, "a message is stored twice", this + " and " + seen);
+            ModelMessage other = topic.log(partition).put(seen, this);
+            Violation.require(other == null, "two messages have one offset", this + " and " + other);
+            offset = seen;
+            offsetMin = seen;
+            offsetStamp = topic.clock.stamp();
+        }
+    }
+
+    boolean isDue() {
+        return !isScheduled || topic.clock.millis() >= appendMillisMin;
+    }
+
+    void forgetOffset() {
+        topic.log(partition).remove(offset);
+        offset = NO_OFFSET;
+        offsetMin = 0;
+    }
+
+    /** Returns whether the message was acknowledged, and no rule allows its deletion. */
+    public boolean isRetained() {
+        return presence == Presence.ACKNOWLEDGED && !mayBeDeleted;
+    }
+
+    public boolean mayBeExpired() {
+        return mayBeExpired;
+    }
+
+    public boolean mayBeDestroyed() {
+        return mayBeDestroyed;
+    }
+
+    public Content content() {
+        return content;
+    }
+
+    public int partition() {
+        return partition;
+    }
+
+    /** Unlike {@link #offset}, this is also known for a message that may be stored twice. */
+    public long lastSeenOffset() {
+        return lastSeenOffset;
+    }
+
+    public long offset() {
+        return offset;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ModelMessage message && message.content.id == content.id;
+    }
+
+    @Override
+    public int hashCode() {
+        return content.id;
+    }
+
+    @Override
+    public String toString() {
+        return "m" + content.id + "(" + topic + "/" + partition + "@" + offset + ")";
+    }
+}

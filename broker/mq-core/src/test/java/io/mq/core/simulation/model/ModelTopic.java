@@ -1,0 +1,298 @@
+package io.mq.core.simulation.model;
+
+import io.mq.core.simulation.model.ModelMessage.Presence;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A topic with its messages and groups. */
+public final class ModelTopic {
+    /** An upper bound for what a message needs beyond its payload: key, headers, batch header and encryption. */
+    private static final int OVERHEAD_BYTES = 200;
+
+    final ModelClock clock;
+    private final String name;
+    private final long createdStamp;
+    private final Map<Integer, ModelMessage> messages = new LinkedHashMap<>();
+    private final List<NavigableMap<Long, ModelMessage>> logs = new ArrayList<>();
+    private final List<ModelGroup> groups = new ArrayList<>();
+
+    /** All settings so far, each with the stamp until which it may have applied. */
+    private final Map<TopicRules, Long> rulesUntil = new LinkedHashMap<>();
+
+    private TopicRules rules;
+    private int id;
+
+    public ModelTopic(ModelClock clock, String name, int id, int partitions, TopicRules rules) {
+        this.clock = clock;
+        this.name = name;
+        this.id = id;
+        this.createdStamp = clock.stamp();
+        IntStream.range(0, partitions).forEach(partition -> logs.add(new TreeMap<>()));
+        setRules(rules);
+    }
+
+    public void setRules(TopicRules confirmed) {
+        applyRules();
+        rulesUntil.replaceAll((old, until) -> Math.min(until, clock.stamp()));
+        rulesUntil.put(confirmed, Long.MAX_VALUE);
+        rules = confirmed;
+    }
+
+    public ModelMessage add(int partition, ModelMessage.Content content, long delayMillis) {
+        ModelMessage message = new ModelMessage(this, partition, content, delayMillis);
+        message.offsetMin = log(partition).isEmpty() ? 0 : log(partition).lastKey() + 1;
+        messages.put(content.id(), message);
+        return message;
+    }
+
+    /** Checks a message that a reader has got, and returns it. */
+    public ModelMessage read(int partition, long offset, String payload) {
+        ModelMessage message = identify(payload);
+        Violation.require(message.partition == partition, "a message is in the wrong partition", message);
+        message.seenAt(offset);
+        return message;
+    }
+
+    public ModelMessage identify(String payload) {
+        ModelMessage message = messages.get(Integer.valueOf(payload.substring(0, payload.indexOf(':'))));
+        Violation.require(message != null && message.content.payload().equals(payload), "a payload is wrong", payload);
+        return message;
+    }
+
+    /** Grants what the settings permit now. Must be called before anything that makes the rules stricter. */
+    public void applyRules() {
+        for (ModelMessage message : messages.values()) {
+            message.mayBeAppended |= message.presence != Presence.ABSENT && message.isDue();
+            if (message.offset == ModelMessage.NO_OFFSET && (message.mayBeAppended || !message.isScheduled)) {
+                message.appendMillisMin = Math.min(message.appendMillisMin, clock.millis());
+            }
+        }
+        rulesUntil.forEach((possible, until) -> {
+            if (until == Long.MAX_VALUE) {
+                apply(possible);
+            }
+        });
+    }
+
+    private void apply(TopicRules applied) {
+        long[] surplusBefore = IntStream.range(0, partitions())
+                .mapToLong(partition -> surplusBefore(partition, applied.retentionBytes()))
+                .toArray();
+        for (ModelMessage message : messages.values()) {
+            if (!message.mayBeAppended) {
+                continue;
+            }
+            long age = clock.millis() - message.appendMillisMin;
+            message.ttlMillisMin = Math.min(message.ttlMillisMin, applied.ttlMillis());
+            message.mayBeExpired |= age >= message.ttlMillisMin;
+            message.mayBeEvicted |= age >= applied.localRetentionMillis();
+            message.mayBeDeleted = message.mayBeDeleted
+                    || ((age >= applied.retentionMillis()
+                                    || message.offsetMin < surplusBefore[message.partition]
+                                    || (applied.deleteSettled() && mayBeFinished(message, group -> true)))
+                            && !(applied.keepUnsettled() && isUnsettled(message)));
+        }
+    }
+
+    private boolean isUnsettled(ModelMessage message) {
+        return groups.stream().noneMatch(ModelGroup::isQueue) || !mayBeFinished(message, ModelGroup::isQueue);
+    }
+
+    private boolean mayBeFinished(ModelMessage message, Predicate<ModelGroup> which) {
+        return groups.stream().filter(which).allMatch(group -> group.mayHaveFinished(message));
+    }
+
+    /** Returns the highest offset from which on the partition may hold {@code bytes}. */
+    private long surplusBefore(int partition, long bytes) {
+        if (bytes == TopicRules.UNLIMITED) {
+            return 0;
+        }
+        long missing = bytes
+                - messagesOf(partition)
+                        .filter(message -> message.mayBeAppended && message.offset == ModelMessage.NO_OFFSET)
+                        .mapToLong(message -> storedBytesMax(message) * (message.mayBeDuplicated ? 2 : 1))
+                        .sum();
+        long offset = Long.MAX_VALUE;
+        for (ModelMessage message : log(partition).descendingMap().values()) {
+            if (missing > 0) {
+                missing -= storedBytesMax(message);
+                offset = message.offset;
+            }
+        }
+        return missing > 0 ? 0 : offset;
+    }
+
+    private static long storedBytesMax(ModelMessage message) {
+        return message.content.bytes() + (long) OVERHEAD_BYTES;
+    }
+
+    /** Checks a start offset that mq reports. */
+    public void checkStart(int partition, long start) {
+        for (ModelMessage message : log(partition).headMap(start).values()) {
+            Violation.require(!message.isRetained() || message.mayBeDestroyed, "deleted without a rule", message);
+        }
+    }
+
+    public void trimmed(int partition, long before) {
+        applyRules();
+        messagesOf(partition)
+                .filter(message -> message.mayBeAppended && message.offsetMin < before)
+                .forEach(message -> {
+                    message.mayBeDeleted = true;
+                    groups.forEach(group -> group.mayHaveDropped(message));
+                });
+    }
+
+    /** A node with little disk space evicts segments early. */
+    public void allowEviction() {
+        messages.values().forEach(message -> message.mayBeEvicted |= wasEverTiered());
+    }
+
+    /** The places that still have a sound copy of an offset. */
+    public record Copies(boolean isLocal, boolean isTiered, boolean isInSnapshot) {
+        public boolean exist() {
+            return isLocal || isTiered || isInSnapshot;
+        }
+    }
+
+    /** Records that a fault has hit one copy of an offset. */
+    public void damaged(int partition, long offset, Copies left) {
+        ModelMessage known = log(partition).get(offset);
+        Stream<ModelMessage> hit = known != null
+                ? Stream.of(known)
+                : messagesOf(partition)
+                        .filter(each -> each.offset == ModelMessage.NO_OFFSET && each.offsetMin <= offset);
+        hit.forEach(message -> {
+            message.mayBeDamaged = true;
+            // Eviction and pruning may already have verified the tiered object, and be about to delete their copy.
+            boolean isSafe =
+                    left.isTiered || (left.isLocal && !message.mayBeEvicted) || (left.isInSnapshot && !wasEverTiered());
+            message.mayBeDestroyed |= !isSafe;
+        });
+    }
+
+    /** Records a fault in a partition's scheduled messages. The model does not know which file holds which. */
+    public void scheduleDamaged(int partition, boolean hasLocalCopy) {
+        messagesOf(partition).filter(message -> message.isScheduled).forEach(message -> {
+            message.mayBeDamaged = true;
+            message.mayBeDestroyed |= !hasLocalCopy && message.offset == ModelMessage.NO_OFFSET;
+        });
+    }
+
+    /** Records a restore: nothing from {@code stamp} on is certain, and the snapshot may contain any earlier damage. */
+    public void restored(long stamp) {
+        rollBackState(stamp);
+        for (ModelMessage message : messages.values()) {
+            message.mayBeDestroyed |= message.mayBeDamaged;
+            if (message.presenceStamp >= stamp) {
+                message.presence = Presence.UNKNOWN;
+            }
+            if (message.offsetStamp >= stamp || message.offset == ModelMessage.NO_OFFSET) {
+                message.forgetOffset();
+            }
+        }
+    }
+
+    /**
+     * Records that {@code mq recover} has kept the messages, but has reported the loss of other state.
+     *
+     * @param mayHaveMoved whether it has taken batches from the journal, which does not have their offsets
+     */
+    public void lostState(boolean mayHaveMoved) {
+        rollBackState(0);
+        for (ModelMessage message : messages.values()) {
+            if (message.offset == ModelMessage.NO_OFFSET) {
+                message.presence = Presence.UNKNOWN;
+            }
+            // A commit does not repeat the prepared batches, so the lost checkpoint may have had their only durable
+            // copy.
+            message.mayBeDestroyed |= message.wasPrepared;
+            if (message.mayBeDeleted) {
+                // An empty partition leaves no file with its end offset.
+                message.forgetOffset();
+            }
+            // A message that is still scheduled or prepared in the older state is appended again.
+            if (message.offset == ModelMessage.NO_OFFSET
+                    || message.isScheduled
+                    || message.isTransactional
+                    || mayHaveMoved) {
+                message.mayBeDuplicated = true;
+                message.forgetOffset();
+            }
+        }
+    }
+
+    private void rollBackState(long stamp) {
+        applyRules();
+        rulesUntil.replaceAll((old, until) -> until >= stamp ? Long.MAX_VALUE : until);
+        groups.forEach(group -> group.rollBack(stamp));
+    }
+
+    /** After {@code mq recover}, new messages get the offsets of those that were lost at the end of a partition. */
+    public void lostEnd(int partition, long end) {
+        for (ModelMessage message : List.copyOf(log(partition).tailMap(end).values())) {
+            Violation.require(!message.isRetained() || message.mayBeDestroyed, "recovery lost a message", message);
+            message.forgetOffset();
+            groups.forEach(group -> group.mayHaveDropped(message));
+        }
+        messagesOf(partition).forEach(message -> message.offsetMin = Math.min(message.offsetMin, end));
+    }
+
+    private boolean wasEverTiered() {
+        return rulesUntil.keySet().stream().anyMatch(TopicRules::isTiered);
+    }
+
+    NavigableMap<Long, ModelMessage> log(int partition) {
+        return logs.get(partition);
+    }
+
+    public Stream<ModelMessage> messages() {
+        return messages.values().stream();
+    }
+
+    public Stream<ModelMessage> messagesOf(int partition) {
+        return messages().filter(message -> message.partition == partition);
+    }
+
+    /** Returns the modifiable list of the groups that certainly exist. */
+    public List<ModelGroup> groups() {
+        return groups;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public int id() {
+        return id;
+    }
+
+    /** A recovery may give an empty topic another id. */
+    public void setId(int recovered) {
+        id = recovered;
+    }
+
+    public int partitions() {
+        return logs.size();
+    }
+
+    public TopicRules rules() {
+        return rules;
+    }
+
+    public long createdStamp() {
+        return createdStamp;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,12 @@
+package io.mq.core.simulation.runtime;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The result of one run. It has only JDK types, because it leaves the {@link SimulationClassLoader}.
+ *
+ * @param commandTypes the names of the command types that were journaled
+ */
+public record Outcome(Optional<Throwable> failure, List<String> trace, int operations, Set<String> commandTypes) {}

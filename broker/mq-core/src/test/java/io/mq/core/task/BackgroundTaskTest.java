@@ -1,0 +1,69 @@
+package io.mq.core.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.error.BrokerException;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class BackgroundTaskTest {
+
+    private long seconds;
+    private final BackgroundTask task = new BackgroundTask("stuck", () -> TimeUnit.SECONDS.toNanos(seconds));
+
+    private void runWithBadItem() {
+        task.run(() -> {
+            task.attempt("bad", () -> {
+                throw new IOException("damaged");
+            });
+            task.attempt("good", () -> {});
+        });
+    }
+
+    @Test
+    void itemShowsFromItsSecondFailureUntilItSucceeds() {
+        runWithBadItem();
+        assertThat(task.problem()).isEmpty();
+
+        seconds += 3600;
+        runWithBadItem();
+        seconds += 3600;
+        assertThat(task.problem()).contains("stuck: bad: damaged");
+
+        task.succeeded("bad");
+        assertThat(task.problem()).isEmpty();
+    }
+
+    @Test
+    void itemThatIsGoneIsForgotten() {
+        runWithBadItem();
+        runWithBadItem();
+        seconds += 10;
+        task.run(() -> {});
+        task.run(() -> {});
+
+        assertThat(task.problem()).isEmpty();
+    }
+
+    @Test
+    void routineFailureShowsOnlyIfItLasts() {
+        for (; seconds <= 60; seconds++) {
+            assertThat(task.problem()).isEmpty();
+            task.start("item", () -> CompletableFuture.failedFuture(BrokerException.notLeading("no leader")));
+        }
+
+        assertThat(task.problem()).contains("stuck: item: no leader");
+    }
+
+    @Test
+    void attemptWithoutProgressShows() {
+        task.start("item", CompletableFuture::new);
+        seconds += 120;
+        assertThat(task.problem().orElseThrow()).startsWith("stuck: item: an attempt has not finished for 120 s");
+
+        task.progressed();
+        assertThat(task.problem()).isEmpty();
+    }
+}

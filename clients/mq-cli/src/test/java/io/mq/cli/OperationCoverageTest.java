@@ -1,0 +1,111 @@
+package io.mq.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.session.ApiOperation;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Lists the operations that the command line lacks, so that none is left out by accident. */
+class OperationCoverageTest {
+
+    private static final String MISSING = "PEEK FETCH_RAW COMMIT_OFFSET DESCRIBE_NODE HISTORY EVENTS PING PING_STREAM";
+
+    /** Commands do the same through other operations. */
+    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH";
+
+    /** The parts of transactions and of Jakarta Messaging that applications call. */
+    private static final String ONLY_FOR_APPLICATIONS = """
+            TRANSACT ABORT_TRANSACTION PREPARE_TRANSACTION KEEP_CONNECTION CLOSE_CONNECTION ACQUIRE_CLAIM
+            RELEASE_CLAIM UNSUBSCRIBE ENSURE_DESTINATION
+            """;
+
+    /** Each line has a command and the operations that it offers. */
+    private static final String COMMANDS = """
+            status: OVERVIEW
+            publish: PUBLISH PUBLISH_STREAM ENDPOINTS
+            consume: CONSUME JOIN WATCH_LEADER
+            tail: TAIL_MESSAGES
+            topic list: LIST_TOPICS
+            topic describe: DESCRIBE_TOPIC
+            topic create: CREATE_TOPIC
+            topic alter: ALTER_TOPIC
+            topic delete: DELETE_TOPIC
+            topic purge: PURGE_TOPIC
+            topic shred: SHRED_TOPIC
+            message search: SEARCH_MESSAGES
+            message get: FETCH
+            message cancel: CANCEL_SCHEDULED
+            scheduled list: LIST_SCHEDULED
+            scheduled cancel: CANCEL_MATCHING_SCHEDULED
+            group list: LIST_GROUPS
+            group describe: DESCRIBE_GROUP
+            group alter: ALTER_GROUP
+            group delete: DELETE_GROUP
+            group seek: SEEK
+            group purge: PURGE_GROUP
+            group free: FREE_MESSAGES
+            group skip: SKIP_MESSAGES
+            group why: EXPLAIN_DELIVERY
+            dead-letters list: LIST_DEAD_LETTER_QUEUES LIST_QUEUED_MESSAGES
+            dead-letters reasons: LIST_FAILURE_REASONS
+            dead-letters export: EXPORT_QUEUED_MESSAGES
+            dead-letters edit: EDIT_MESSAGE
+            dead-letters redrive: REDRIVE
+            dead-letters discard: DISCARD_MESSAGES
+            connection list: LIST_CLIENT_CONNECTIONS
+            connection describe: DESCRIBE_CLIENT_CONNECTION
+            connection close: CLOSE_CLIENT_CONNECTION
+            transaction list: LIST_TRANSACTIONS
+            transaction commit: DECIDE_TRANSACTION
+            transaction forget: FORGET_TRANSACTION
+            backup save: FETCH_KEPT
+            snapshot list: LIST_SNAPSHOTS
+            snapshot create: CREATE_SNAPSHOT DESCRIBE_SNAPSHOT_JOB
+            snapshot status: DESCRIBE_SNAPSHOT_STATUS
+            snapshot verify: VERIFY_SNAPSHOT
+            snapshot prune: PRUNE_SNAPSHOTS
+            cluster describe: DESCRIBE_CLUSTER
+            cluster drain: DRAIN_NODE
+            cluster resume: RESUME_NODE
+            cluster remove: REMOVE_NODE
+            cluster transfer: TRANSFER_LEADER
+            cluster upgrade: FINISH_UPGRADE
+            cluster resume-retention: RESUME_RETENTION
+            user list: LIST_USERS
+            user add: CREATE_USER
+            user set-roles: ALTER_USER
+            user delete: DELETE_USER
+            access me: DESCRIBE_CALLER
+            access rules: LIST_ACCESS_RULES
+            access allow: ADD_ACCESS_RULE
+            access delete-rule: DELETE_ACCESS_RULE
+            access quotas: LIST_QUOTAS
+            access set-quota: SET_QUOTA
+            access delete-quota: DELETE_QUOTA
+            access tokens: LIST_TOKENS
+            access create-token: CREATE_TOKEN
+            access delete-token: DELETE_TOKEN
+            access why: EXPLAIN_ACCESS
+            access audit: LIST_AUDIT_EVENTS
+            """;
+
+    @Test
+    void everyOperationHasACommandOrIsListedAsLacking() {
+        Stream<String> listed = Stream.concat(
+                        Stream.of(MISSING, REPLACED, ONLY_FOR_APPLICATIONS),
+                        COMMANDS.lines().map(line -> line.split(": ")[1]))
+                .flatMap(names -> Stream.of(names.split("\\s+")));
+
+        assertThat(listed.map(ApiOperation::valueOf)).containsExactlyInAnyOrder(ApiOperation.values());
+    }
+
+    @Test
+    void listedCommandsExist() {
+        assertThat(HelpPageTest.commands().map(CommandSpec::qualifiedName))
+                .containsAll(COMMANDS.lines()
+                        .map(line -> "mq " + line.split(": ")[0])
+                        .toList());
+    }
+}

@@ -1,0 +1,214 @@
+package io.mq.ejb.derby;
+
+import static io.mq.core.state.TransactionCommandMix.header;
+import static io.mq.core.state.TransactionCommandMix.publishing;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.transaction.TransactionStatus;
+import io.mq.core.message.Claim;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicKey;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.StateImageCodec;
+import io.mq.core.state.StateTables;
+import io.mq.core.state.access.AccessState;
+import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.Generations;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.producer.ProducerSequences;
+import io.mq.core.state.producer.ProducerSequences.StoredBatch;
+import io.mq.core.state.producer.ProducerState;
+import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.queue.PageKey;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
+import io.mq.core.state.transaction.TransactionRow;
+import io.mq.core.state.transaction.Transactions;
+import io.mq.core.state.transaction.TransactorState;
+import io.mq.core.state.transaction.Transactors;
+import io.mq.core.storage.LogState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Pins how each table is stored in a snapshot and in Derby. A new table or schema script adds lines to
+ * {@code stored-tables.txt}. A changed line means that released data may no longer open.
+ */
+@Tag("slow")
+class StoredTablesTest {
+
+    private static final PartitionId PARTITION = new PartitionId(1, 2);
+    private static final Instant TIME = Instant.ofEpochMilli(1_767_225_600_123L);
+
+    /** Longer values are pinned by their checksum. */
+    private static final int PRINTED_CHARS_MAX = 1000;
+
+    private final List<String> lines = new ArrayList<>();
+
+    /** Returns images of one row each, ordered by schema version, because a database is never downgraded. */
+    private static List<StateImage> samples() {
+        TopicConfig config = new TopicConfig(
+                Optional.of(Duration.ofMillis(5)), OptionalLong.of(6), OptionalInt.of(7), Optional.of(false));
+        Topic topic = new Topic(1, "orders", 2, config, 4096, TIME, 3);
+        GroupOffset.Key group = new GroupOffset.Key("g", PARTITION);
+        AccessEntry user = new AccessEntry(new AccessEntry.Key(AccessEntry.Type.USER, "ann"), Map.of("roles", "ü"));
+        TieredSegment segment = new TieredSegment(PARTITION, 3, 4, 5, 6, 7, true, 8);
+        TransactionRow transaction =
+                new TransactionRow(header(3), TransactionStatus.PREPARED, 4, false, publishing("x", PARTITION));
+        return List.of(
+                row(Catalog.TOPICS, 1, topic),
+                row(Catalog.TOPICS, 1, topic.with(2, TopicConfig.DEFAULTS)),
+                row(Logs.LOGS, PARTITION, new LogState(3, 9, 5, 6, 7)),
+                row(GroupOffsets.OFFSETS, group, new GroupOffset("g", PARTITION, 3, "note ✓", TIME)),
+                row(GroupOffsets.OFFSETS, group, new GroupOffset("g", PARTITION, 3, "✓".repeat(22_000), TIME)),
+                row(ProducerStates.PRODUCERS, 1L, new ProducerState(1, 2, 3)),
+                row(
+                        ProducerStates.SEQUENCES,
+                        new ProducerSequences.Key(3, PARTITION),
+                        new ProducerSequences(15, List.of(new StoredBatch(4, 5, 7), new StoredBatch(9, 6, 12)))),
+                row(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 7L),
+                row(AccessState.ENTRIES, user.key(), user),
+                row(TopicKeys.KEYS, 2L, new TopicKey(1, 2, 3, new byte[] {4, 5})),
+                row(Generations.LATEST, group, 3L),
+                row(Placements.BY_TOPIC, 1, topic.placement()),
+                row(GroupRecords.GROUPS, "g", new GroupRecord("g", GroupRecord.Kind.LOG, TIME)),
+                row(GroupRecords.SETTINGS, "g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 1")),
+                row(
+                        Catalog.LIFETIMES,
+                        1,
+                        TopicConfig.DEFAULTS
+                                .with(TopicSetting.TTL, Duration.ofMillis(2))
+                                .with(TopicSetting.KEEP_UNSETTLED, true)),
+                row(Backlogs.PAGES, new PageKey("g", PARTITION, 3), ByteBuffer.wrap(new byte[] {4, 5})),
+                row(DelayIndexes.PAGES, new PageKey("", PARTITION, 3), ByteBuffer.wrap(new byte[] {4, 5})),
+                row(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 8L),
+                row(Logs.TIERED, segment.place(), segment),
+                row(Transactions.ROWS, transaction.id(), transaction),
+                row(Transactors.LAST, 1L, new TransactorState(2, TransactionStatus.COMMITTED, 3, 4)),
+                row(ConnectionRecords.CLAIMS, 1L, new Claim(1, 2, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 3)));
+    }
+
+    private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {
+        return StateImage.EMPTY.with(table, Map.of(key, value));
+    }
+
+    private static StateTable<?, ?> tableOf(StateImage sample) {
+        return sample.tables().keySet().iterator().next();
+    }
+
+    @Test
+    void everyTableHasASample() {
+        assertThat(StateTables.ALL)
+                .allMatch(
+                        table -> samples().stream().anyMatch(row -> tableOf(row).equals(table)));
+    }
+
+    @Test
+    void rowsAndSchemaScriptsKeepTheirStoredForm(@TempDir Path directory) throws IOException, SQLException {
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            store.replace(StateImage.EMPTY);
+            try (DerbyDatabase database = new DerbyDatabase(directory.resolve(DerbyCheckpointStore.DATABASE))) {
+                for (StateImage sample : samples()) {
+                    lines.add(tableOf(sample).toString());
+                    describeSnapshot(sample);
+                    store.replace(sample);
+                    assertThat(store.load()).isEqualTo(sample);
+                    database.transact(connection -> {
+                        describeRow(connection, tableOf(sample));
+                        return null;
+                    });
+                }
+            }
+        }
+        for (int version = 1; version <= Schema.VERSION; version++) {
+            String script = "schema-%03d.sql".formatted(version);
+            lines.add(script + ": " + checksum(resource(script).replaceAll("--.*|\\s", "")));
+        }
+
+        assertThat(lines)
+                .containsExactlyElementsOf(resource("stored-tables.txt").lines().toList());
+    }
+
+    private void describeSnapshot(StateImage sample) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        StateImageCodec.encode(sample, new DataOutputStream(bytes));
+        describe("snapshot", HexFormat.of().formatHex(bytes.toByteArray()));
+        assertThat(StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
+                .isEqualTo(sample);
+    }
+
+    private void describeRow(Connection connection, StateTable<?, ?> table) throws SQLException {
+        describe("schema", String.valueOf(Schema.version(connection)));
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT * FROM " + table)) {
+            assertThat(row.next()).isTrue();
+            ResultSetMetaData columns = row.getMetaData();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                describe(
+                        columns.getColumnName(i) + " " + columns.getColumnTypeName(i),
+                        columns.getColumnType(i) == Types.BLOB
+                                ? HexFormat.of().formatHex(row.getBytes(i))
+                                : Objects.requireNonNullElse(row.getString(i), "NULL"));
+            }
+        }
+    }
+
+    private void describe(String name, String value) {
+        lines.add("  %s: [%s]".formatted(name, value.length() > PRINTED_CHARS_MAX ? checksum(value) : value));
+    }
+
+    private static String checksum(String text) {
+        CRC32 crc = new CRC32();
+        crc.update(text.getBytes(UTF_8));
+        return "CRC %08x".formatted(crc.getValue());
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream in = Schema.class.getResourceAsStream(name)) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+}
