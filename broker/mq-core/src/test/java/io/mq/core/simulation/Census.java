@@ -59,7 +59,7 @@ final class Census {
                     tiered.addAll(found);
                 } else if (name.group(1).equals("backup") && listed.contains(key) && !key.contains("-damaged-")) {
                     // A repair reads a copy only up to its first damage, so a damaged one promises nothing.
-                    // inSnapshot.addAll(found);
+                    inSnapshot.addAll(found);
                     if (!found.isEmpty()
                             && RecordBatch.wrap(ByteBuffer.wrap(content)).isEncrypted()) {
                         encryptedInSnapshot.addAll(found);
