@@ -100,4 +100,21 @@ class SnapshotCommandTest extends WithRecordingNode {
 
         assertThat(mq.run("snapshot verify").failed(6)).contains("take a new one");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --deep", " --deep --json"})
+    void snapshotThatLacksMessagesFailsVerification(String options) {
+        responses = List.of(QUEUED, "200 {'state': 'succeeded', 'snapshot': 's-1', 'problems': ['it lacks messages']}");
+
+        assertThat(mq.run("snapshot verify" + options).failed(6))
+                .contains("snapshot s-1 cannot be restored in full")
+                .doesNotContain("is intact", "is complete");
+    }
+
+    @Test
+    void snapshotWithoutProblemsIsIntact() {
+        responses = List.of(QUEUED, "200 {'state': 'succeeded', 'snapshot': 's-1', 'problems': []}");
+
+        assertThat(mq.run("snapshot verify --deep").failed(0)).contains("Snapshot s-1 is intact.");
+    }
 }

@@ -3,6 +3,7 @@ package io.mq.core.objectstore;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
+import io.mq.core.file.DiskFullException;
 import io.mq.core.file.FileStatus;
 import java.io.Closeable;
 import java.io.FilterInputStream;
@@ -282,6 +283,11 @@ final class DirectoryObjectStore implements ObjectStore {
 
     /** Omits the cause, so that no caller mistakes a full store for a full data directory. */
     private ObjectStoreException failure(IOException e) {
+        if (e instanceof DiskFullException) {
+            return new ObjectStoreException(
+                    "the store %s is full; run 'mq snapshot prune'. The newest snapshot keeps deleted messages until there is room for a new one, so enlarge the store if pruning frees nothing"
+                            .formatted(root.path()));
+        }
         return e instanceof ObjectStoreException known
                 ? known
                 : new ObjectStoreException("the store %s failed (%s: %s); check its mount, permissions and free space"

@@ -73,10 +73,22 @@ public record StoredSnapshots(OfflineContext context, ObjectStore store) {
         }
     }
 
-    /** Implements {@code mq snapshot verify}. An empty id means the newest snapshot. */
-    public void verify(String id, boolean isDeep) throws IOException {
+    /** Verifies the objects that a restore needs, and returns their manifest. An empty id means the newest snapshot. */
+    public Manifest verify(String id, boolean isDeep) throws IOException {
         Manifest manifest = choose(id);
         requireIntact(manifest, isDeep);
+        return manifest;
+    }
+
+    /** Implements {@code mq snapshot verify}, which also fails if a segment was already damaged when it was saved. */
+    public void printVerdict(String id, boolean isDeep) throws IOException {
+        Manifest manifest = verify(id, isDeep);
+        if (manifest.segments().anyMatch(Manifest.Segment::isDamaged)) {
+            throw new StartupException(
+                    StartupFailure.CORRUPT_DATA,
+                    "snapshot %s cannot be restored in full, because it lacks messages; a restore recovers the others"
+                            .formatted(manifest.id()));
+        }
         context.out()
                 .printf(
                         "Snapshot %s is complete: all objects have the right %s.%n",

@@ -84,7 +84,10 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
         disk.setCapacity(10_000);
         store = open(disk, true);
 
-        assertThatThrownBy(() -> put("a", 20_000)).isInstanceOf(ObjectStoreException.class);
+        assertThatThrownBy(() -> put("a", 20_000))
+                .isInstanceOf(ObjectStoreException.class)
+                .hasMessageContainingAll("is full", "mq snapshot prune", "enlarge the store")
+                .hasMessageNotContaining("DiskFullException");
 
         assertThat(disk.files()).containsExactly(root.resolve(StoreRoot.MARKER));
     }

@@ -80,7 +80,7 @@ public record SnapshotCommand(CliInvocation call) {
     @Command(
             name = "verify",
             description = "Check that a snapshot's objects exist and have the right size.",
-            footer = "If an object is missing or damaged, the exit status is 1, or 6 with --store-url.")
+            footer = "If an object is missing or damaged, the exit status is 6.")
     void verify(
             @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = "The id. Default: the newest snapshot.")
                     String id,
@@ -91,12 +91,23 @@ public record SnapshotCommand(CliInvocation call) {
         if (storeUrl != null) {
             throw offline("verify");
         }
-        String verdict = isDeep ? "is intact" : "is complete; use --deep to verify its checksums too";
         jobs.run(
                 call,
                 SNAPSHOTS.below("verify").with("snapshot", id).with("deep", isDeep),
                 "verified",
-                job -> "Snapshot %s %s.".formatted(job.text("snapshot"), verdict));
+                job -> verdict(job, isDeep));
+    }
+
+    /** The job also succeeds if a segment was saved in a damaged state, and then lists that segment as a problem. */
+    private static String verdict(Json job, boolean isDeep) {
+        String id = job.text("snapshot");
+        if (!job.texts("problems").isEmpty()) {
+            throw ExitException.damaged(
+                    "snapshot %s cannot be restored in full, because it lacks messages; a restore recovers the others"
+                            .formatted(id));
+        }
+        return "Snapshot %s %s."
+                .formatted(id, isDeep ? "is intact" : "is complete; use --deep to verify its checksums too");
     }
 
     @Command(

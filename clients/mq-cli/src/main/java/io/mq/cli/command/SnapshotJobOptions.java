@@ -24,7 +24,7 @@ final class SnapshotJobOptions {
 
     /**
      * @param verb the word after the size in the progress line, such as "uploaded"
-     * @param success returns the message for a job that has succeeded
+     * @param success returns the message for a job that has succeeded, or throws if its result fails the command
      */
     void run(CliInvocation call, Route start, String verb, Function<Json, String> success) {
         Json started = call.rest().send("POST", start, null);
@@ -41,8 +41,9 @@ final class SnapshotJobOptions {
                     ? ExitException.damaged(error)
                     : ExitException.failed(error);
         }
+        String message = success.apply(job);
         if (!call.isJson()) {
-            call.shell().printStatus(success.apply(job));
+            call.shell().printStatus(message);
         }
     }
 
