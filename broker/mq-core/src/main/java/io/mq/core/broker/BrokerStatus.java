@@ -116,10 +116,7 @@ public final class BrokerStatus {
         if (isClosing) {
             problems.add("shutting down");
         }
-        if (diskSpace.isFull()) {
-            problems.add("the disk is full: %d bytes are free, publishing is refused below %d"
-                    .formatted(diskSpace.usableBytes(), config.freeBytesMin()));
-        }
+        diskSpace.problem().ifPresent(problems::add);
         checkpointProblem(problems);
         problems.addAll(queues.problems());
         problems.addAll(shards.tasks().problems());

@@ -8,6 +8,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -98,7 +99,7 @@ public final class DiskSpace {
     /** @throws BrokerException {@link Reason#DISK_FULL} if the disk has no space for new messages */
     public void requireSpace() {
         if (isFull()) {
-            throw full();
+            throw full("%d (mq.storage.free-bytes-min)".formatted(freeBytesMin));
         }
     }
 
@@ -125,9 +126,9 @@ public final class DiskSpace {
     }
 
     private void requireReserve(int bytes, long sparedBytes) {
-        long left = usableBytes - pendingBytes() - (long) COPIES * bytes - sparedBytes;
-        if (isStorageStalled.getAsBoolean() || left < Math.min(CHECKPOINT_BYTES, freeBytesMin / 4)) {
-            throw full();
+        long neededBytes = (long) COPIES * bytes + sparedBytes + Math.min(CHECKPOINT_BYTES, freeBytesMin / 4);
+        if (isStorageStalled.getAsBoolean() || usableBytes - pendingBytes() < neededBytes) {
+            throw full(Long.toString(neededBytes));
         }
     }
 
@@ -136,16 +137,33 @@ public final class DiskSpace {
         return COPIES * (acceptedBytes.get() + previousAcceptedBytes);
     }
 
-    private BrokerException full() {
+    /** Returns why publishing is refused, for the health check. */
+    public Optional<String> problem() {
+        if (!isFull()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isStalledOnly()
+                        ? "the disk is full: it has refused a write"
+                        : "the disk is full: %d bytes are free, publishing is refused below %d plus %d for writes in progress"
+                                .formatted(usableBytes, freeBytesMin, pendingBytes()));
+    }
+
+    /** A write can hit a full disk before the next measurement does. */
+    private boolean isStalledOnly() {
+        return isStorageStalled.getAsBoolean() && !isLow;
+    }
+
+    /** @param needed the free bytes that the refused write needs, apart from the writes in progress */
+    private BrokerException full(String needed) {
         String caveat = usableBytes < CHECKPOINT_BYTES
                 ? ". mq needs up to %d MiB free to delete its own files, so if deleting a topic frees nothing, remove other programs' files or enlarge the disk"
                         .formatted(CHECKPOINT_BYTES >> 20)
                 : "";
-        // A write can hit a full disk before the next measurement does.
-        String cause = isStorageStalled.getAsBoolean() && !isLow
+        String cause = isStalledOnly()
                 ? "the broker's disk has refused a write because it is full"
-                : "the broker's disk has %d bytes free, but needs %d (mq.storage.free-bytes-min) plus %d for writes in progress"
-                        .formatted(usableBytes, freeBytesMin, pendingBytes());
+                : "the broker's disk has %d bytes free, but needs %s plus %d for writes in progress"
+                        .formatted(usableBytes, needed, pendingBytes());
         return BrokerException.of(
                         Reason.DISK_FULL,
                         cause + "; shorten retention, delete topics, or add space" + caveat,

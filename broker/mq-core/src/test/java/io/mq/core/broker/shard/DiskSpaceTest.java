@@ -1,6 +1,7 @@
 package io.mq.core.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -15,9 +16,11 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -176,5 +179,35 @@ class DiskSpaceTest {
         Awaitility.await()
                 .ignoreExceptions()
                 .until(() -> fixture.publish("t", "again").offset() > 0);
+    }
+
+    /** Returns a tracker with a minimum of 512 MiB, which measures only once. */
+    private DiskSpace measured(long usableBytes) throws IOException {
+        disk.usableBytes = usableBytes;
+        try (DataDirectory directory = DataDirectory.open(disk, temporary.resolve("other"), () -> "n", Instant.EPOCH)) {
+            DiskSpace space = new DiskSpace(directory, 512 << 20, () -> false);
+            space.refresh();
+            return space;
+        }
+    }
+
+    @Test
+    void refusalNamesTheThresholdOfItsKindOfWrite() throws IOException {
+        DiskSpace space = measured(1000);
+
+        assertThatThrownBy(space::requireSpace).hasMessageContaining("needs 536870912 (mq.storage.free-bytes-min)");
+        assertThatThrownBy(() -> space.requireReserveToMove(50))
+                .hasMessageContaining("needs %d plus 0", (160 << 20) + 100);
+        assertThatThrownBy(() -> space.requireReserve(50)).hasMessageContaining("needs %d plus 0", (32 << 20) + 100);
+    }
+
+    @Test
+    void problemIncludesTheWritesInProgress() throws IOException {
+        DiskSpace space = measured(556_294_144);
+        assertThat(space.problem()).isEmpty();
+
+        space.recordWrite(10_000_000);
+
+        assertThat(space.problem().orElseThrow()).endsWith("below 536870912 plus 20000000 for writes in progress");
     }
 }
