@@ -62,17 +62,18 @@ public final class BackgroundTask {
     /** For each unfinished attempt, when it started or last made progress. */
     private final Map<Object, Long> runningNanos = new LinkedHashMap<>();
 
+    /** For each type of failure, when it was last logged as a warning. */
+    private final Map<Class<?>, Long> loggedNanos = new LinkedHashMap<>();
+
     private BooleanSupplier isStopping = () -> false;
     private long runs;
     private int pauseRuns;
     private int skippedRuns;
-    private long nextLogNanos;
     private boolean isLogged;
 
     BackgroundTask(String consequence, LongSupplier nanoClock) {
         this.consequence = consequence;
         this.nanoClock = nanoClock;
-        this.nextLogNanos = nanoClock.getAsLong();
     }
 
     /** Runs an action periodically until the scheduler is shut down. */
@@ -182,13 +183,22 @@ public final class BackgroundTask {
         if (last != null || failures.size() < ITEMS_MAX) {
             failures.put(item, new Failure(text, first, now, runs, isProblem));
         }
-        if ((isProblem || !isRoutine) && now - nextLogNanos >= 0 && !isStopping.getAsBoolean()) {
-            nextLogNanos = now + LOG_INTERVAL.toNanos();
+        if ((isProblem || !isRoutine) && !isStopping.getAsBoolean() && tryStartLogInterval(cause, now)) {
             isLogged = true;
             LOG.log(Level.WARNING, describe(item, text), isExpected ? null : cause);
         } else {
             LOG.log(Level.DEBUG, () -> describe(item, text));
         }
+    }
+
+    /** Each type of failure has its own interval, so that a repeated failure does not hide a new one. */
+    private boolean tryStartLogInterval(Throwable cause, long now) {
+        Long last = loggedNanos.get(cause.getClass());
+        if (last != null && now - last < LOG_INTERVAL.toNanos()) {
+            return false;
+        }
+        loggedNanos.put(cause.getClass(), now);
+        return true;
     }
 
     private void finished(Object item) {

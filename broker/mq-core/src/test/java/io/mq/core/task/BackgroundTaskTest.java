@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.error.BrokerException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 class BackgroundTaskTest {
@@ -65,5 +69,60 @@ class BackgroundTaskTest {
 
         task.progressed();
         assertThat(task.problem()).isEmpty();
+    }
+
+    /** Returns the warnings that the task logs during the steps. */
+    private static List<String> warningsOf(Runnable steps) {
+        List<String> warnings = new ArrayList<>();
+        Thread thread = Thread.currentThread();
+        Logger logger = Logger.getLogger(BackgroundTask.class.getName());
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARNING);
+        logger.setFilter(entry -> {
+            if (thread.equals(Thread.currentThread())) {
+                warnings.add(entry.getMessage());
+            }
+            return false;
+        });
+        try {
+            steps.run();
+        } finally {
+            logger.setFilter(null);
+            logger.setLevel(level);
+        }
+        return warnings;
+    }
+
+    @Test
+    void repeatedFailureIsLoggedOnceAMinute() {
+        List<String> warnings = warningsOf(() -> {
+            for (; seconds < 180; seconds++) {
+                runWithBadItem();
+            }
+        });
+
+        assertThat(warnings).hasSize(3);
+    }
+
+    @Test
+    void differentFailureIsLoggedImmediately() {
+        List<String> warnings = warningsOf(() -> {
+            task.failed("item", new IOException("damaged"));
+            task.failed("item", new IllegalArgumentException());
+        });
+
+        assertThat(warnings).containsExactly("stuck: item: damaged", "stuck: item: java.lang.IllegalArgumentException");
+    }
+
+    @Test
+    void alternatingFailuresDoNotFloodTheLog() {
+        List<String> warnings = warningsOf(() -> {
+            for (; seconds < 180; seconds++) {
+                task.failed("a", new IOException("damaged at " + seconds));
+                task.failed("b", new IllegalArgumentException());
+            }
+        });
+
+        assertThat(warnings).hasSize(6);
     }
 }
