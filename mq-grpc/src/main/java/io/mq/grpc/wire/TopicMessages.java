@@ -41,7 +41,7 @@ public final class TopicMessages {
                         config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty());
     }
 
-    private static io.mq.proto.TopicConfig toProto(TopicConfig config) {
+    static io.mq.proto.TopicConfig toProto(TopicConfig config) {
         io.mq.proto.TopicConfig.Builder response = io.mq.proto.TopicConfig.newBuilder();
         config.shownRetention().map(Times::toProto).ifPresent(response::setRetention);
         config.shownRetentionBytes().ifPresent(response::setRetentionBytes);

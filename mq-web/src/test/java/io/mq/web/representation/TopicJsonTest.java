@@ -6,6 +6,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -59,5 +60,33 @@ class TopicJsonTest {
         assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
                 .contains(Duration.ZERO);
         assertThat(tiered.with(removal)).isEqualTo(TopicConfig.DEFAULTS);
+    }
+
+    @Test
+    void everySettingSurvivesARoundTrip() {
+        for (TopicSetting<?> setting : TopicSetting.all()) {
+            TopicConfig config = sample(setting);
+
+            assertThat(TopicSettings.read(TopicSettings.of(config)))
+                    .as(setting.name())
+                    .isEqualTo(config);
+        }
+    }
+
+    /** Returns a config with only this setting, at a value that is not its default. */
+    @SuppressWarnings("unchecked") // A candidate of the wrong type is rejected at run time.
+    private static TopicConfig sample(TopicSetting<?> setting) {
+        for (Object candidate : List.of(Duration.ofHours(1), 1000L, 1000, true, false)) {
+            try {
+                if (!setting.defaultValue().equals(Optional.of(candidate))) {
+                    TopicConfig config = TopicConfig.DEFAULTS.with((TopicSetting<Object>) setting, candidate);
+                    assertThat(config.get(setting)).isPresent();
+                    return config;
+                }
+            } catch (ClassCastException expected) {
+                // The setting has another type.
+            }
+        }
+        throw new AssertionError("add a candidate value for " + setting.name());
     }
 }
