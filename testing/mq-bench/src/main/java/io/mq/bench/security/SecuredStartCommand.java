@@ -1,6 +1,7 @@
 package io.mq.bench.security;
 
 import io.mq.bench.compare.Median;
+import io.mq.bench.compare.Rounds;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.server.Directories;
@@ -48,7 +49,7 @@ public final class SecuredStartCommand implements Callable<Integer> {
     private final Map<String, List<Double>> samples = new LinkedHashMap<>();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("mq-bench");
         try {
             measure(directory);
@@ -62,14 +63,14 @@ public final class SecuredStartCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(Path directory) throws IOException {
+    private void measure(Path directory) throws IOException, InterruptedException {
         ServerOptions open = ServerOptions.in(directory.resolve("open")).asShipped();
         ServerOptions secured = ServerOptions.in(directory.resolve("secured")).asShipped();
         Login login = SecuredDirectory.secure(secured);
-        for (int round = 1; round <= rounds; round++) {
-            start("open", open).close();
-            try (ServerProcess server = start("secured", secured)) {
-                if (round == rounds) {
+        Rounds.inOrder(rounds, List.of("open", "secured")).run((round, side) -> {
+            boolean isSecured = side.equals("secured");
+            try (ServerProcess server = start(side, isSecured ? secured : open)) {
+                if (isSecured && round == rounds) {
                     Handshakes handshakes = new Handshakes(login, server.grpcAddress());
                     add("handshakes_per_s_cold", handshakes.perSecond(HANDSHAKE_SECONDS));
                     add("handshakes_per_s", handshakes.perSecond(HANDSHAKE_SECONDS));
@@ -79,7 +80,7 @@ public final class SecuredStartCommand implements Callable<Integer> {
                     }
                 }
             }
-        }
+        });
     }
 
     private ServerProcess start(String name, ServerOptions options) throws IOException {

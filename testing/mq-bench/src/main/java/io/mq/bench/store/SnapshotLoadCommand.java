@@ -1,5 +1,6 @@
 package io.mq.bench.store;
 
+import io.mq.bench.compare.Rounds;
 import io.mq.bench.load.LoadShape;
 import io.mq.bench.load.PublishRate;
 import io.mq.bench.load.PublishRate.Result;
@@ -12,6 +13,7 @@ import io.mq.testkit.cluster.SnapshotClient.Job;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -62,10 +64,8 @@ public final class SnapshotLoadCommand extends SampledCommand {
         // Warm up both paths, so that the first round does not measure the JIT compiler.
         load.perSecond();
         snapshots.create(true);
-        for (int round = 0; round < rounds.count(); round++) {
-            compare("full_speed", 0, load, snapshots);
-            compare("paced", rate, load, snapshots);
-        }
+        Rounds.inOrder(rounds.count(), List.of(0, rate))
+                .run((round, perSecond) -> compare(perSecond == 0 ? "full_speed" : "paced", perSecond, load, snapshots));
     }
 
     private void compare(String name, int perSecond, PublishRate load, SnapshotClient snapshots)

@@ -1,5 +1,6 @@
 package io.mq.bench.store;
 
+import io.mq.bench.compare.Rounds;
 import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.ServerMemory;
@@ -8,6 +9,8 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,18 +41,22 @@ public final class StartCommand extends SampledCommand {
     @Override
     void measure(Path directory, CleanupStack cleanup) throws Exception {
         Optional<Path> baselineJar = otherBuild.jar();
-        for (int round = 0; round < rounds.count(); round++) {
-            if (payaraJar != null) {
-                startPayara(directory.resolve("payara-" + round), cleanup);
-            }
-            if (baselineJar.isPresent()) {
-                start(
-                        "baseline",
-                        ServerOptions.in(directory.resolve("baseline-" + round)).withJar(baselineJar.get()),
-                        cleanup);
-            }
-            start("current", ServerOptions.in(directory.resolve("current-" + round)), cleanup);
+        List<String> sides = new ArrayList<>();
+        if (payaraJar != null) {
+            sides.add("payara");
         }
+        if (baselineJar.isPresent()) {
+            sides.add("baseline");
+        }
+        sides.add("current");
+        Rounds.inOrder(rounds.count(), sides).run((round, side) -> {
+            Path home = directory.resolve(side + "-" + round);
+            switch (side) {
+                case "payara" -> startPayara(home, cleanup);
+                case "baseline" -> start(side, ServerOptions.in(home).withJar(baselineJar.orElseThrow()), cleanup);
+                default -> start(side, ServerOptions.in(home), cleanup);
+            }
+        });
     }
 
     private void startPayara(Path directory, CleanupStack cleanup) throws IOException {
