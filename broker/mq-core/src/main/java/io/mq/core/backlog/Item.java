@@ -45,4 +45,11 @@ public record Item(
     public long count() {
         return end() - offset;
     }
+
+    /** Returns a part of this range. */
+    public Item part(long fromInclusive, long toExclusive) {
+        Place first = new Place(content.log(), fromInclusive);
+        OptionalLong end = OptionalLong.of(toExclusive);
+        return new Item(fromInclusive, status, attempts, appendedAt, time, lease, behind, first, attributes, end);
+    }
 }

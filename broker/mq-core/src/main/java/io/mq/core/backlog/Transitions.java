@@ -93,10 +93,21 @@ final class Transitions {
     }
 
     Optional<DeliveryState> settle(MessageSettlement settlement, long now, RetryPolicy retries) {
+        if (dropsPartOfRange(settlement)) {
+            return UnreadableRanges.isolate(slots, settlement.offset(), settlement.leaseId())
+                    .map(part -> end(part, DeliveryState.SKIPPED));
+        }
         Slot slot = slots.find(settlement.offset());
         return slot != null && applies(settlement, slot)
                 ? Optional.of(apply(settlement, slot, now, retries))
                 : Optional.empty();
+    }
+
+    private boolean dropsPartOfRange(MessageSettlement settlement) {
+        boolean drops =
+                settlement.action() == SettlementAction.SKIP || settlement.action() == SettlementAction.DISCARD_PARKED;
+        Slot slot = drops && settlement.leaseId() != 0 ? slots.covering(settlement.offset()) : null;
+        return slot != null && slot.isRange();
     }
 
     /**
@@ -157,7 +168,14 @@ final class Transitions {
     }
 
     void prepare(Ack ack, long now) {
-        slotOf(ack).ifPresent(slot -> order.prepare(slot, now));
+        slotOf(ack).ifPresent(slot -> {
+            // A waiting message has a lease only if that lease has expired, which used an attempt. A rollback would
+            // count the same delivery again.
+            if (level >= FeatureLevels.RELEASE_0_5 && (slot.status == Status.READY || slot.status == Status.BLOCKED)) {
+                slot.attempts--;
+            }
+            order.prepare(slot, now);
+        });
     }
 
     void commit(Ack ack, RetryPolicy retries) {

@@ -37,14 +37,20 @@ final class UnreadableRanges {
 
     /** Removes offsets if they are all part of one range. */
     static boolean tryRemove(Slots slots, long fromInclusive, long toExclusive) {
+        Optional<Slot> part = isolate(slots, fromInclusive, toExclusive);
+        part.ifPresent(slots::remove);
+        return part.isPresent();
+    }
+
+    /** Gives offsets a slot of their own if they are all part of one range, and returns that slot. */
+    static Optional<Slot> isolate(Slots slots, long fromInclusive, long toExclusive) {
         Slot range = fromInclusive < toExclusive ? slots.covering(fromInclusive) : null;
         if (range == null || !range.isRange() || range.end() < toExclusive) {
-            return false;
+            return Optional.empty();
         }
         splitAt(slots, fromInclusive);
         splitAt(slots, toExclusive);
-        slots.remove(slots.find(fromInclusive));
-        return true;
+        return Optional.of(slots.find(fromInclusive));
     }
 
     private static void insert(Slots slots, long offset, long end, long appendedAt, long parkedAt) {

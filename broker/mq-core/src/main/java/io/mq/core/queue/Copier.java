@@ -243,11 +243,9 @@ final class Copier {
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
         List<MessageSettlement> skips = items.stream()
                 .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
-                        .filter(now -> now.status() != Status.LEASED
-                                && now.status() != Status.PREPARED
-                                && now.content().equals(item.content()))
+                        .filter(now -> isStillSkippable(item, now))
                         .isPresent())
-                .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.SKIP))
+                .map(item -> new MessageSettlement(item.offset(), item.rangeEnd().orElse(0), SettlementAction.SKIP))
                 .toList();
         if (skips.isEmpty()) {
             return CompletableFuture.completedFuture(false);
@@ -261,5 +259,14 @@ final class Copier {
                 .deletions()
                 .trySubmit(
                         Deletion.inTopic(DeletionReason.LOST, topic, what), () -> context.settle(topic, queue, skips));
+    }
+
+    private static boolean isStillSkippable(Item seen, Item now) {
+        if (seen.rangeEnd().isPresent()) {
+            return now.rangeEnd().isPresent() && now.end() >= seen.end();
+        }
+        return now.status() != Status.LEASED
+                && now.status() != Status.PREPARED
+                && now.content().equals(seen.content());
     }
 }

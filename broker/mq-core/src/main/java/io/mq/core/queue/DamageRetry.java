@@ -67,6 +67,13 @@ final class DamageRetry {
             position = Math.max(position, item.offset());
             while (position < item.end()) {
                 Place place = isRange ? new Place(backlog.id().partition(), position) : item.content();
+                if (isRange && skipGap(place) > position) {
+                    // The gap has merged with adjacent damage, which may still be repaired.
+                    hasMetDamage = true;
+                    position = Math.min(item.end(), skipGap(place));
+                    return new Copier(context)
+                            .skipMissing(topic, backlog.id(), List.of(item.part(place.offset(), position)));
+                }
                 if (isReadable(place)) {
                     return isRange
                             ? readmit(topic, backlog, item)
@@ -103,11 +110,15 @@ final class DamageRetry {
     }
 
     private boolean isInDeclaredGap(Item item) {
-        Place first = item.content();
+        return skipGap(item.content()) - item.content().offset() >= item.count();
+    }
+
+    /** Returns the end of the declared gap that contains a record, or else the record's offset. */
+    private long skipGap(Place place) {
         return context.state()
-                .log(first.log())
-                .filter(log -> log.tier().skipGap(first.offset()) - first.offset() >= item.count())
-                .isPresent();
+                .log(place.log())
+                .map(log -> log.tier().skipGap(place.offset()))
+                .orElse(place.offset());
     }
 
     private boolean isReadable(Place place) {

@@ -100,6 +100,24 @@ public final class QueueOperations {
                 state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
     }
 
+    /**
+     * Drops {@code count} messages of an unreadable range, even if the range has grown. Returns {@code count}, or 0 if
+     * nothing was dropped because some of the messages have left the range.
+     */
+    CompletableFuture<Long> discardRange(String topicName, String group, MessagePlace first, long count) {
+        String what = "%d unreadable messages of topic '%s' from group '%s'".formatted(count, topicName, group);
+        MessageSettlement discard =
+                new MessageSettlement(first.offset(), first.offset() + count, SettlementAction.DISCARD_PARKED);
+        return context.host()
+                .deletions()
+                .submitRequested(what, () -> context.upToDate(group, topicName)
+                        .thenCompose(topic -> context.settle(
+                                topic,
+                                new QueueId(group, Catalog.require(topic, first.partition())),
+                                List.of(discard))))
+                .thenApply(states -> states.get(0).isPresent() ? count : 0L);
+    }
+
     private CompletableFuture<Integer> drop(
             String topic, String group, List<MessagePlace> messages, SettlementAction action) {
         String what = "%d selected messages of topic '%s' from group '%s'".formatted(messages.size(), topic, group);

@@ -95,8 +95,8 @@ public final class Triage {
         }
         for (Map.Entry<MessagePlace, Long> range : selected.ranges.entrySet()) {
             discarded = discarded.thenCompose(before -> operations
-                    .discard(topic, group, List.of(range.getKey()), state)
-                    .thenApply(ranges -> before + ranges * range.getValue()));
+                    .discardRange(topic, group, range.getKey(), range.getValue())
+                    .thenApply(more -> before + more));
         }
         return discarded;
     }

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class UnreadableRangesTest {
     private static final QueueId QUEUE = new QueueId("g", new PartitionId(1, 0));
@@ -35,8 +37,12 @@ class UnreadableRangesTest {
     }
 
     private void settle(long offset, SettlementAction action) {
+        settle(offset, 0, action);
+    }
+
+    private void settle(long offset, long end, SettlementAction action) {
         backlog.settle(
-                new SettleCommand(QUEUE, 0, RetryPolicy.DEFAULTS, List.of(new MessageSettlement(offset, 0, action))));
+                new SettleCommand(QUEUE, 0, RetryPolicy.DEFAULTS, List.of(new MessageSettlement(offset, end, action))));
     }
 
     private static List<String> ranges(Backlog of) {
@@ -71,6 +77,28 @@ class UnreadableRangesTest {
         assertThat(backlog.count(Status.READY)).isZero();
         assertThat(backlog.total(DeliveryState.FILTERED)).isOne();
         assertThat(ranges(backlog)).containsExactly("0-2000", "2002-5000");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SKIP", "DISCARD_PARKED"})
+    void dropSparesTheMessagesThatJoinedTheRangeLater(SettlementAction action) {
+        admitUnreadable(0, 10);
+        admitUnreadable(10, 5000);
+
+        settle(0, 10, action);
+
+        assertThat(backlog.total(DeliveryState.SKIPPED)).isEqualTo(10);
+        assertThat(ranges(backlog)).containsExactly("10-5000");
+    }
+
+    @Test
+    void dropIsIgnoredIfPartOfTheRangeWasRepaired() {
+        admitUnreadable(0, 10);
+        admit(5, 6, new Arrival(5, 7, 1, 0, 0));
+
+        settle(0, 10, SettlementAction.DISCARD_PARKED);
+
+        assertThat(ranges(backlog)).containsExactly("0-5", "6-10");
     }
 
     @Test

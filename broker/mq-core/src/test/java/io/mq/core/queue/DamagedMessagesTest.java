@@ -340,15 +340,34 @@ class DamagedMessagesTest extends QueueFixture {
         settle(receive(1), Action.REJECT);
         redrive(RedriveRequest.Action.START);
         flip(TOPIC + ".dlq", "0", content -> content.indexOf("<dead>"));
-        LogGap gap = new LogGap(queues().state().requireTopic(TOPIC + ".dlq").partition(0), 0, 1);
+        reportGap(TOPIC + ".dlq", 0, 1);
+
+        await().untilAsserted(() ->
+                assertThat(texts(receive(1))).as("%s", statistics()).containsExactly("<dead>"));
+    }
+
+    private void reportGap(String topic, long start, long end) throws IOException {
+        LogGap gap = new LogGap(queues().state().requireTopic(topic).partition(0), start, end);
         fixture.restartWith(image -> {
             Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
             LogGap.replaceAll(numbers, List.of(gap));
             return image.with(FeatureLevel.NUMBERS, numbers);
         });
+    }
 
-        await().untilAsserted(() ->
-                assertThat(texts(receive(1))).as("%s", statistics()).containsExactly("<dead>"));
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void reportedGapIsDroppedWithoutTheDamageNextToIt(int lostBatch) throws IOException {
+        IntStream.range(0, 3).forEach(batch -> publish(10, i -> record("<batch " + batch + ">")));
+        for (int batch = 0; batch < 3; batch++) {
+            damage("0", "<batch " + batch);
+        }
+        await().until(() -> receive(1).isEmpty() && statistics().count(DeliveryState.PARKED) == 30);
+
+        reportGap(TOPIC, 10L * lostBatch, 10L * lostBatch + 10);
+
+        awaitCount(DeliveryState.PARKED, 20);
+        assertThat(explain(10L * lostBatch).state()).isEqualTo(DeliveryState.SKIPPED);
     }
 
     /** Parks the offsets from 0 on as one range. */
@@ -372,6 +391,18 @@ class DamagedMessagesTest extends QueueFixture {
         assertThat(discard(Optional.of(List.of(new MessagePlace(0, 7))), false)).isZero();
         assertThat(discard(Optional.empty(), true)).isEqualTo(500);
         assertThat(discard(Optional.empty(), false)).isEqualTo(500);
+    }
+
+    @Test
+    void discardOfARangeTakesOnlyTheMessagesThatWereCounted() throws IOException {
+        parkRange(500);
+
+        assertThat(queues().operations()
+                        .discardRange(TOPIC, GROUP, new MessagePlace(0, 0), 10)
+                        .join())
+                .isEqualTo(10);
+
+        assertThat(statistics().count(DeliveryState.PARKED)).isEqualTo(490);
     }
 
     @Test

@@ -186,6 +186,10 @@ final class QueueModel {
     }
 
     void prepare(int offset) {
+        if (messages.get(offset).state == DeliveryState.READY) {
+            // The lease has expired, and one delivery uses only one attempt.
+            messages.get(offset).attempts--;
+        }
         messages.get(offset).state = DeliveryState.PREPARED;
         messages.get(offset).leaseId = 0;
     }

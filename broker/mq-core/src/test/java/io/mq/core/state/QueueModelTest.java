@@ -10,6 +10,8 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
@@ -137,6 +139,7 @@ class QueueModelTest {
                     any(List.of(RetryPolicy.AfterLastAttempt.values())),
                     100);
             model = new QueueModel(retries);
+            commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
             commit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 16, Instant.EPOCH));
             commit(new MirrorTopicCommand(1, 0));
             commit(new AppendCommand(QUEUE.partition(), STORED));

@@ -20,6 +20,8 @@ import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.command.topic.CreateTopicCommand;
+import io.mq.core.command.transaction.TransactionParts.Ack;
+import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replica or a replay must reach the same state as the release that wrote the commands. */
 class QueueRulesByLevelTest {
+    private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
     private StateFixture fixture;
     private QueueId queue;
 
@@ -49,7 +52,10 @@ class QueueRulesByLevelTest {
         Admission admission = new Admission(0, 1, List.of(new Arrival(0, 0, 1, 0, 0)));
         LeaseDemand demand = new LeaseDemand(new Lease(1, 1, "w", 1000), 1, 100, 0, true, true);
         fixture.apply(new LeaseCommand(queue, 0, RetryPolicy.DEFAULTS, admission, List.of(demand)));
-        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        restart();
+    }
+
+    private void restart() throws IOException {
         fixture.checkpoint(store);
         fixture.close();
         fixture = StateFixture.restore(fixture.disk(), store.load());
@@ -79,6 +85,20 @@ class QueueRulesByLevelTest {
 
         assertThat(message().orElseThrow().status()).isEqualTo(Status.READY);
         assertThat(survivesRetention()).isEqualTo(survives);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 2", "9, 1"})
+    void rollbackOfAnExpiredLeaseUsesNoSecondAttemptFromLevel9(int level, int attempts) throws IOException {
+        leaseAt(level);
+        fixture.apply(new LeaseCommand(queue, 2000, RetryPolicy.DEFAULTS, Admission.NONE, List.of()));
+        restart();
+        AckPart acks = new AckPart(queue, RetryPolicy.DEFAULTS, List.of(new Ack(0, 1), new Ack(0, 1)));
+
+        fixture.state().backlogs().prepare(acks, 2000);
+        fixture.state().backlogs().rollBack(acks, 2000);
+
+        assertThat(message().orElseThrow().attempts()).isEqualTo(attempts);
     }
 
     @ParameterizedTest

@@ -50,6 +50,8 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
     /**
      * The settlement of one message.
      *
+     * @param leaseId the message's lease. If an unreadable range is skipped or discarded, this is instead the exclusive
+     *     end of the offsets to drop, because the range may have grown since the caller saw it. 0 drops the whole range.
      * @param delay the redelivery delay for a nack, or the new lease duration for a renewal
      */
     public record MessageSettlement(

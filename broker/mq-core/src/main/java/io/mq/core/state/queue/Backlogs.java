@@ -215,6 +215,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
 
     private void changeIfStored(QueueId queue, long now, Consumer<Backlog> change) {
         findStored(queue).ifPresent(backlog -> {
+            backlog.useLevel(level.level());
             change.accept(backlog);
             settled(backlog, now);
         });
