@@ -171,7 +171,13 @@ class DiskFullIT {
             assertThat(read(client, stored)).isEqualTo(stored);
             client.calls()
                     .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
-            await().atMost(RecordingCall.SOON).until(() -> disk.toFile().getUsableSpace() > 100 << 20);
+            // The topic's size varies, and so does the ballast: a checkpoint may free the journal just before the kill.
+            await().atMost(RecordingCall.SOON)
+                    .untilAsserted(() -> assertThat(disk.toFile().getUsableSpace())
+                            .as("free bytes; the server's log:%n%s", server.errors())
+                            .isGreaterThan(stored * PAYLOAD.size() - (4 << 20)));
+            client.createTopic("next", 1);
+            assertThat(client.publish("next", PAYLOAD).getOffset()).isZero();
         }
     }
 
