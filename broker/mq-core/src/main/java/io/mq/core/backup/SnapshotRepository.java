@@ -93,7 +93,7 @@ public final class SnapshotRepository {
     }
 
     /** Returns empty if the manifest is missing, damaged or too new. */
-    Optional<Manifest> find(SnapshotId id) throws IOException {
+    public Optional<Manifest> find(SnapshotId id) throws IOException {
         return findAt(key(id));
     }
 

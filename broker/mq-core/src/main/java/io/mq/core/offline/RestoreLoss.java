@@ -3,6 +3,8 @@ package io.mq.core.offline;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.Progress;
+import io.mq.core.backup.SnapshotId;
+import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,9 +43,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Restores the intact data of a snapshot that has missing or damaged objects, and reports the lost offsets. Those
- * offsets become gaps in their logs, so the rest of the state stays valid. Thread-safe once all objects have been
- * added.
+ * Restores the intact data of a snapshot that has missing or damaged objects, and takes the rest from older
+ * snapshots. The offsets that none has are reported, and become gaps in their logs, so the rest of the state stays
+ * valid. Thread-safe once all objects have been added.
  */
 final class RestoreLoss {
 
@@ -58,6 +61,9 @@ final class RestoreLoss {
     private final Set<StoredObject> objects = new HashSet<>();
     private final Set<Gap> gaps =
             new ConcurrentSkipListSet<>(Comparator.comparing(Gap::log).thenComparingLong(Gap::start));
+
+    /** The parts that older snapshots have of the affected segments, by path. Null until needed. */
+    private Map<String, Set<StoredObject>> olderParts;
 
     /**
      * @param log the log's directory, which includes the topic id
@@ -159,7 +165,7 @@ final class RestoreLoss {
         if (intactParts > 0) {
             disk.rename(path, scratch);
         }
-        try (BatchWriter writer = new BatchWriter(path)) {
+        try (BatchWriter writer = new BatchWriter(path, olderPartsOf(segment))) {
             if (intactParts > 0) {
                 writer.moveBatches(scratch, end);
             }
@@ -169,9 +175,28 @@ final class RestoreLoss {
                 writer.moveBatches(scratch, end);
                 progress.advance(part.bytes());
             }
+            writer.fillFromOlder(scratch, end);
             writer.skipTo(end);
         }
         disk.deleteTree(scratch.getParent());
+    }
+
+    private synchronized Set<StoredObject> olderPartsOf(Manifest.Segment segment) throws IOException {
+        if (olderParts == null) {
+            Map<String, Set<StoredObject>> byPath = new HashMap<>();
+            manifest.segments().filter(this::affects).forEach(each -> byPath.put(each.path(), new LinkedHashSet<>()));
+            SnapshotRepository repository = new SnapshotRepository(store);
+            for (SnapshotId id : repository.ids(manifest.id().history())) {
+                if (id.number() < manifest.id().number()) {
+                    repository.find(id).stream()
+                            .flatMap(Manifest::segments)
+                            .filter(older -> byPath.containsKey(older.path()))
+                            .forEach(older -> byPath.get(older.path()).addAll(older.parts()));
+                }
+            }
+            olderParts = byPath;
+        }
+        return olderParts.get(segment.path());
     }
 
     /**
@@ -189,7 +214,7 @@ final class RestoreLoss {
                     .reduce(log.getValue().activeBase(), Math::min);
             if (oldest > start) {
                 disk.createDirectories(directory);
-                try (BatchWriter writer = new BatchWriter(segmentFile(directory, start))) {
+                try (BatchWriter writer = new BatchWriter(segmentFile(directory, start), Set.of())) {
                     writer.skipTo(oldest);
                 }
                 disk.forceDirectory(directory);
@@ -247,13 +272,20 @@ final class RestoreLoss {
         }
     }
 
+    private interface BatchVisitor {
+        void visit(RecordBatch batch) throws IOException;
+    }
+
     private final class BatchWriter implements Closeable {
 
         private final Path directory;
+        private final Set<StoredObject> older;
         private DiskFile file;
+        private boolean isEncrypted;
         private long nextOffset;
 
-        BatchWriter(Path first) throws IOException {
+        BatchWriter(Path first, Set<StoredObject> older) throws IOException {
+            this.older = older;
             directory = first.getParent();
             nextOffset = NumberedFile.numberOf(first);
             // This file may stay empty, but a log opens only if a segment file covers its start offset.
@@ -261,25 +293,55 @@ final class RestoreLoss {
         }
 
         void moveBatches(Path source, long end) throws IOException {
-            var unused = SegmentSalvage.scan(disk, source, end, (batch, position) -> append(batch));
+            consume(source, end, batch -> {
+                fillFromOlder(source, batch.baseOffset());
+                if (batch.baseOffset() >= nextOffset) {
+                    append(batch);
+                }
+            });
+        }
+
+        /** Appends what older snapshots have of the next offsets, up to an end. */
+        void fillFromOlder(Path scratch, long end) throws IOException {
+            Path download = scratch.resolveSibling(scratch.getFileName() + ".older");
+            for (StoredObject part : older) {
+                if (nextOffset < end) {
+                    downloadUnverified(part, download);
+                    consume(download, end, batch -> {
+                        if (batch.baseOffset() == nextOffset) {
+                            append(batch);
+                        }
+                    });
+                }
+            }
+        }
+
+        /** Visits the intact batches of a file, and deletes it. */
+        private void consume(Path source, long end, BatchVisitor visitor) throws IOException {
+            try {
+                var unused = SegmentSalvage.scan(disk, source, end, (batch, position) -> {
+                    try {
+                        visitor.visit(batch);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
             disk.delete(source);
         }
 
-        void append(RecordBatch batch) {
-            if (batch.baseOffset() < nextOffset) {
-                return;
+        private void append(RecordBatch batch) throws IOException {
+            // An older snapshot may be from before the encryption, and a segment never mixes both forms.
+            if (batch.baseOffset() > nextOffset || (file.size() > 0 && batch.isEncrypted() != isEncrypted)) {
+                skipTo(batch.baseOffset());
+                close();
+                file = disk.create(segmentFile(directory, batch.baseOffset()));
             }
-            try {
-                if (batch.baseOffset() > nextOffset) {
-                    skipTo(batch.baseOffset());
-                    close();
-                    file = disk.create(segmentFile(directory, batch.baseOffset()));
-                }
-                file.writeFully(batch.bytes(), file.size());
-                nextOffset = batch.nextOffset();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            file.writeFully(batch.bytes(), file.size());
+            isEncrypted = batch.isEncrypted();
+            nextOffset = batch.nextOffset();
         }
 
         void skipTo(long offset) {

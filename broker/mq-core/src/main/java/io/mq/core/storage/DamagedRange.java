@@ -4,8 +4,9 @@ package io.mq.core.storage;
  * Consecutive offsets of a segment that cannot be read.
  *
  * @param position the file position at which the first of their batches belongs
+ * @param positionMax the file position at which their batches end at the latest
  */
-public record DamagedRange(long from, long toExclusive, int position) {
+public record DamagedRange(long from, long toExclusive, int position, int positionMax) {
 
     boolean contains(long offset) {
         return from <= offset && offset < toExclusive;

@@ -1,8 +1,8 @@
 package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.objectstore.ObjectStore;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -79,7 +79,7 @@ public final class DamagedSegment {
     /** Returns the damaged ranges. Before the first survey, the whole segment is suspect. */
     public List<DamagedRange> ranges() {
         List<DamagedRange> known = ranges;
-        return known == null ? List.of(new DamagedRange(baseOffset(), log.endOf(segment), 0)) : known;
+        return known == null ? List.of(new DamagedRange(baseOffset(), log.endOf(segment), 0, Integer.MAX_VALUE)) : known;
     }
 
     /** Returns the damaged ranges that do not precede the log start offset. */
@@ -117,11 +117,11 @@ public final class DamagedSegment {
     }
 
     /** Repairs what it can from a copy of the file, fsyncs the result, and verifies it with a new survey. */
-    public void patch(InputStream copy, BatchEncryption encryption) throws IOException {
-        SegmentPatch patch = new SegmentPatch(log, segment, encryption, copy);
+    public void patch(ObjectStore.Content copy, BatchEncryption encryption) throws IOException {
+        SegmentPatch patch = new SegmentPatch(log, segment, encryption);
         List<DamagedRange> before = ranges();
-        try {
-            patch.apply(before);
+        try (CopyReader reader = new CopyReader(copy, baseOffset())) {
+            patch.apply(before, reader);
         } finally {
             if (patch.hasWritten()) {
                 log.storage().damaged().whileOpen(segment::forceFile);

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.message.TieredSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -84,10 +85,16 @@ public final class LogDamage {
         }
     }
 
-    /** Adds a segment whose file was missing at startup, and reports it. */
-    void addMissing(LogSegment before, long baseOffset) throws IOException {
-        LogSegment missing = LogSegment.sealed(storage.files(), before.file().getParent(), baseOffset, 0);
-        segments.insertAfter(before, missing);
+    /** Has the repair collect the sound batches of an evicted segment in a local file, from all of its copies. */
+    public void rebuildEvicted(TieredSegment evicted) throws IOException {
+        tier.cancelEviction(evicted);
+        addMissing(segments.segmentFor(evicted.baseOffset()), evicted.baseOffset());
+    }
+
+    /** Adds a segment that has no file, and reports it. */
+    void addMissing(LogSegment nearest, long baseOffset) throws IOException {
+        LogSegment missing = LogSegment.sealed(storage.files(), nearest.file().getParent(), baseOffset, 0);
+        segments.insert(nearest, missing);
         report(missing, new NoSuchFileException(missing.file().toString()));
     }
 

@@ -214,6 +214,12 @@ public final class LogTier {
                 : Optional.empty();
     }
 
+    /** Returns the file of a segment in the cache, which may delete it at any time. */
+    public Optional<Path> findCached(TieredSegment segment) {
+        return Optional.ofNullable(log.storage().cache().get())
+                .flatMap(cache -> cache.peek(segment, entry -> entry.segment().file()));
+    }
+
     /** Returns whether a segment has a local copy that has not been evicted. */
     public boolean isLocal(TieredSegment segment) {
         return !evicted.contains(segment) && findCopy(segment).isPresent();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -96,10 +97,15 @@ final class SegmentList {
         change.run();
     }
 
-    void insertAfter(LogSegment segment, LogSegment inserted) throws IOException {
-        change(segment, () -> {
+    /** @param nearest the result of {@link #segmentFor} for the new segment's base offset */
+    void insert(LogSegment nearest, LogSegment inserted) throws IOException {
+        change(nearest, () -> {
             List<LogSegment> more = new ArrayList<>(List.of(segments));
-            more.add(more.indexOf(segment) + 1, inserted);
+            if (more.stream().anyMatch(other -> other.baseOffset() == inserted.baseOffset())) {
+                throw new IOException(inserted.file() + " is already part of the log");
+            }
+            more.add(inserted);
+            more.sort(Comparator.comparingLong(LogSegment::baseOffset));
             segments = more.toArray(LogSegment[]::new);
         });
     }

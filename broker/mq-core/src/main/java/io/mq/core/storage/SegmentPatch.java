@@ -4,9 +4,9 @@ import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,19 +24,18 @@ final class SegmentPatch {
     private final SegmentLog log;
     private final LogSegment segment;
     private final BatchEncryption encryption;
-    private final InputStream copy;
 
-    /** The offset of the copy's next batch. */
-    private long offset;
+    /** The offset and the local position of the batch that follows the last one which was placed. */
+    private long nextOffset = -1;
+
+    private int nextPosition;
 
     private boolean hasWritten;
 
-    SegmentPatch(SegmentLog log, LogSegment segment, BatchEncryption encryption, InputStream copy) {
+    SegmentPatch(SegmentLog log, LogSegment segment, BatchEncryption encryption) {
         this.log = log;
         this.segment = segment;
         this.encryption = encryption;
-        this.copy = copy;
-        this.offset = segment.baseOffset();
     }
 
     boolean hasWritten() {
@@ -44,53 +43,57 @@ final class SegmentPatch {
     }
 
     /** Repairs as much as the copy allows. The caller must fsync the segment. */
-    void apply(List<DamagedRange> ranges) throws IOException {
-        for (DamagedRange range : ranges) {
-            int position = range.position();
-            while (offset < range.toExclusive()) {
-                Optional<RecordBatch> next = read();
-                if (next.isEmpty()) {
-                    return;
+    void apply(List<DamagedRange> ranges, CopyReader copy) throws IOException {
+        Deque<DamagedRange> rest = new ArrayDeque<>(ranges);
+        while (!rest.isEmpty()) {
+            Optional<CopyReader.Found> next = copy.next();
+            if (next.isEmpty()) {
+                return;
+            }
+            RecordBatch batch = next.get().batch();
+            while (!rest.isEmpty() && rest.peek().from() < batch.nextOffset()) {
+                DamagedRange range = rest.peek();
+                if (batch.baseOffset() < range.toExclusive()) {
+                    log.storage().damaged().whileOpen(() -> place(next.get(), range));
                 }
-                RecordBatch batch = next.get();
-                if (offset <= range.from()) {
-                    continue;
+                if (batch.nextOffset() < range.toExclusive()) {
+                    break;
                 }
-                if (batch.baseOffset() < range.from() || offset > range.toExclusive()) {
-                    throw differs(batch);
-                }
-                int at = position;
-                log.storage().damaged().whileOpen(() -> write(batch, at));
-                position += localSize(batch);
+                rest.remove();
             }
         }
     }
 
-    /** Returns the copy's next batch, of which only the header is verified, or empty at the end of the copy. */
-    private Optional<RecordBatch> read() throws IOException {
-        byte[] start = copy.readNBytes(RecordBatch.HEADER_BYTES);
-        if (start.length == 0) {
-            return Optional.empty();
+    /** After a hole in the copy, a batch's local position is known only if both have the same form. */
+    private void place(CopyReader.Found found, DamagedRange range) throws IOException {
+        RecordBatch batch = found.batch();
+        if (batch.baseOffset() < range.from() || batch.nextOffset() > range.toExclusive()) {
+            throw differs(batch);
         }
-        RecordBatch header = RecordBatch.wrap(ByteBuffer.wrap(start));
-        if (header.headerDamage().isPresent() || header.baseOffset() != offset) {
-            throw new DamagedSegment.DamagedCopyException("the copy is damaged at offset " + offset);
+        boolean isEncrypted = determineForm(batch);
+        int position;
+        if (batch.baseOffset() == range.from()) {
+            position = range.position();
+        } else if (batch.baseOffset() == nextOffset) {
+            position = nextPosition;
+        } else if (batch.isEncrypted() == isEncrypted && found.position() > Math.max(nextPosition, range.position())) {
+            position = Math.toIntExact(found.position());
+        } else {
+            return;
         }
-        byte[] whole = Arrays.copyOf(start, RecordBatch.frameSize(header.bytes(), 0));
-        if (copy.readNBytes(whole, start.length, whole.length - start.length) < whole.length - start.length) {
-            throw new DamagedSegment.DamagedCopyException("the copy ends at offset " + offset);
+        nextOffset = batch.nextOffset();
+        nextPosition = Math.addExact(position, localSize(batch));
+        if (nextPosition > range.positionMax()) {
+            throw differs(batch);
         }
-        offset = header.nextOffset();
-        return Optional.of(RecordBatch.wrap(ByteBuffer.wrap(whole)));
+        write(batch, position, nextPosition, isEncrypted);
     }
 
     private int localSize(RecordBatch batch) throws IOException {
         return EncryptedBatch.decryptedSize(batch) + (segment.isEncrypted() ? EncryptedBatch.OVERHEAD_BYTES : 0);
     }
 
-    private void write(RecordBatch batch, int position) throws IOException {
-        boolean isEncrypted = determineForm(batch);
-        int end = Math.addExact(position, localSize(batch));
+    private void write(RecordBatch batch, int position, int end, boolean isEncrypted) throws IOException {
         RecordBatch local = readLocal(position, end);
         boolean hasHeader = local.headerDamage().isEmpty() && local.baseOffset() == batch.baseOffset();
         if (hasHeader && isSound(local)) {

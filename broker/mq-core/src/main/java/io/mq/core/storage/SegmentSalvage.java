@@ -15,12 +15,18 @@ public final class SegmentSalvage {
 
     private static final int WINDOW_BYTES = 1 << 20;
 
-    private final DiskFile file;
+    private final Source file;
     private final long size;
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
 
-    private SegmentSalvage(DiskFile file, long size) {
+    /** Fills a buffer from a position in a segment. */
+    @FunctionalInterface
+    interface Source {
+        void readFully(ByteBuffer target, long position) throws IOException;
+    }
+
+    private SegmentSalvage(Source file, long size) {
         this.file = file;
         this.size = size;
     }
@@ -34,13 +40,13 @@ public final class SegmentSalvage {
     public static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor)
             throws IOException {
         try (DiskFile file = disk.open(path)) {
-            return new SegmentSalvage(file, file.size()).scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
+            return new SegmentSalvage(file::readFully, file.size()).scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
         }
     }
 
     /** Returns the position of the first batch after a damaged header, or one without room for a batch before end. */
-    static int findNextBatch(DiskFile file, int damaged, int end) throws IOException {
-        return (int) new SegmentSalvage(file, end).nextHeader(damaged);
+    static long findNextBatch(Source file, long damaged, long end) throws IOException {
+        return new SegmentSalvage(file, end).nextHeader(damaged);
     }
 
     private long scan(long baseOffset, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {

@@ -59,26 +59,26 @@ final class SegmentSurvey {
             if (places == PLACES_MAX || position >= file.size() || !(trySkipBatch() || trySkipHole())) {
                 // Readers must find the batches that are appended later.
                 resumePositions.put(endOffset, size);
-                add(from, Math.max(from + 1, endOffset), fromPosition);
+                add(from, Math.max(from + 1, endOffset), fromPosition, isComplete ? Integer.MAX_VALUE : size);
                 return ranges;
             }
-            add(from, offset, fromPosition);
+            add(from, offset, fromPosition, position);
         }
         if (isComplete && log.damage().lacksOffsetsAfter(segment, offset)) {
-            add(offset, endOffset, position);
+            add(offset, endOffset, position, Integer.MAX_VALUE);
         }
         return ranges;
     }
 
-    private void add(long from, long to, int fromPosition) {
+    private void add(long from, long to, int fromPosition, int positionMax) {
         int last = ranges.size() - 1;
         if (last >= 0 && ranges.get(last).toExclusive() == from) {
             ranges.set(
                     last,
                     new DamagedRange(
-                            ranges.get(last).from(), to, ranges.get(last).position()));
+                            ranges.get(last).from(), to, ranges.get(last).position(), positionMax));
         } else {
-            ranges.add(new DamagedRange(from, to, fromPosition));
+            ranges.add(new DamagedRange(from, to, fromPosition, positionMax));
         }
     }
 
@@ -130,7 +130,8 @@ final class SegmentSurvey {
             return false;
         }
         try {
-            var at = new BatchScanner(segment.file(), file, SegmentSalvage.findNextBatch(file, position, end), end);
+            int next = (int) SegmentSalvage.findNextBatch(file::readFully, position, end);
+            var at = new BatchScanner(segment.file(), file, next, end);
             if (!at.hasBatch() || !tryMoveTo(at.batchBaseOffset(), at.position())) {
                 return false;
             }

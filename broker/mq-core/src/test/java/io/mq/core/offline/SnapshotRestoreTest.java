@@ -40,6 +40,7 @@ import io.mq.core.state.log.LogGap;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.DataDirectory;
 import java.io.ByteArrayOutputStream;
+import io.mq.core.broker.backup.SnapshotJobs;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -565,6 +566,28 @@ class SnapshotRestoreTest {
 
         assertThat(contents(disk.afterPowerCut(Survival.NOTHING, new Random(1))))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void allowLossTakesMissingBatchesFromAnOlderSnapshot() throws IOException {
+        store.objects.clear();
+        node.start();
+        node.create("t", 1);
+        node.publish("t", "in both");
+        SampleSnapshot.snapshot(node.broker());
+        Set<String> older = Set.copyOf(store.objects.keySet());
+        node.publish("t", "only in the newer one");
+        var snapshots = node.broker().snapshots();
+        SnapshotJobs.finished(snapshots, snapshots.create(true));
+        node.close();
+        store.objects.keySet().removeIf(key -> key.contains("/backup/") && !older.contains(key));
+        use(new SimulatedDisk());
+
+        restoreWithLoss();
+
+        node.start();
+        assertThat(printed()).containsOnlyOnce("Lost:").contains("Lost: t/0, offsets 1 to 1");
+        assertThat(node.fetch("t", 0, 0)).containsExactly("in both");
     }
 
     @Test

@@ -33,7 +33,10 @@ final class Census {
     private final Set<Position> inSnapshot = new HashSet<>();
     private final Set<Position> encryptedInSnapshot = new HashSet<>();
 
-    /** Damage to any object counts, because a restore reads only one snapshot, and a recovery adopts any upload. */
+    /** Includes the sound batches of damaged objects. */
+    private final Set<Position> inAnyObject = new HashSet<>();
+
+    /** Damage to any object counts, because a restore needs its snapshot's image, and a recovery adopts any upload. */
     private final Map<Position, Integer> objectCounts = new HashMap<>();
 
     /** @param log a partition such as {@code 3}, or a side log such as {@code 3.1} */
@@ -50,15 +53,20 @@ final class Census {
         Set<String> recorded = machine.recordedTieredObjects();
         machine.store.objects().forEach((key, content) -> {
             Matcher name = OBJECT.matcher(key);
-            if (key.startsWith(history + "/") && name.matches() && hasChecksum(content, name.group(4))) {
-                Set<Position> found = new HashSet<>();
-                addBatches(found, name.group(2), name.group(3), content);
+            if (!key.startsWith(history + "/") || !name.matches()) {
+                return;
+            }
+            Set<Position> found = new HashSet<>();
+            addBatches(found, name.group(2), name.group(3), content);
+            if (recorded.contains(key.substring(history.length() + 1)) || (listed.contains(key) && name.group(1).equals("backup"))) {
+                inAnyObject.addAll(found);
+            }
+            if (hasChecksum(content, name.group(4))) {
                 found.forEach(position -> objectCounts.merge(position, 1, Integer::sum));
                 // An upload that the node has not recorded could be a clone's, so the node need not use it.
                 if (recorded.contains(key.substring(history.length() + 1))) {
                     tiered.addAll(found);
                 } else if (name.group(1).equals("backup") && listed.contains(key) && !key.contains("-damaged-")) {
-                    // A repair reads a copy only up to its first damage, so a damaged one promises nothing.
                     inSnapshot.addAll(found);
                     if (!found.isEmpty()
                             && RecordBatch.wrap(ByteBuffer.wrap(content)).isEncrypted()) {
@@ -114,7 +122,11 @@ final class Census {
         }
     }
 
-    /** Ignores the partial and plaintext copies from which a tiered object cannot be rebuilt byte for byte. */
+    boolean hasSoundBatch(Position position) {
+        return local.contains(position) || inAnyObject.contains(position);
+    }
+
+    /** Ignores the partial and plaintext copies of tiered objects, which need space for a local segment. */
     void ignoreInexactCopies(Set<String> keys) {
         keys.stream().map(TIERED::matcher).filter(Matcher::matches).forEach(name -> {
             List<Position> segment = LongStream.range(Long.parseLong(name.group(3)), Long.parseLong(name.group(4)))

@@ -85,9 +85,11 @@ record FinalChecks(
             Census census = new Census(world.machine, backups.history());
             census.ignoreInexactCopies(world.machine.store.writtenKeys());
             return unreadable(topic)
-                    .filter(message -> census.copiesOf(new Census.Position(
-                                    topic.id(), Integer.toString(message.partition()), message.offset()))
-                            .exist())
+                    .filter(message -> {
+                        var position = new Census.Position(
+                                topic.id(), Integer.toString(message.partition()), message.offset());
+                        return world.machine.hasLimit() ? census.copiesOf(position).exist() : census.hasSoundBatch(position);
+                    })
                     .toList();
         });
         awaitOrReported(

@@ -8,9 +8,9 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.objectstore.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,10 +58,43 @@ class DamagedSegmentTest {
         return damaged;
     }
 
-    private static InputStream damagedIn(int batch, byte[] sound) {
+    private static ObjectStore.Content damagedIn(int batch, byte[] sound) {
         byte[] copy = sound.clone();
         copy[128 * batch + 100] ^= 1;
-        return new ByteArrayInputStream(copy);
+        return content(copy);
+    }
+
+    private static ObjectStore.Content content(byte[] bytes) {
+        return () -> new ByteArrayInputStream(bytes);
+    }
+
+    @Test
+    void copyIsUsedBeyondAHole() throws Exception {
+        byte[] sound = disk.content(files.get(1));
+        byte[] copy = sound.clone();
+        Arrays.fill(copy, 128 * 3, 128 * 5, (byte) 0);
+        disk.delete(files.get(1));
+        DamagedSegment damaged = surveyed(16);
+
+        damaged.patch(content(copy), NO_KEYS);
+
+        assertThat(damaged.ranges()).hasToString("[19 to 20]");
+        assertThat(log.read(new LogCursor(21), 10_000).nextOffset()).isEqualTo(32);
+    }
+
+    @Test
+    void shiftedCopyOverwritesNoSoundBatch() throws IOException {
+        byte[] sound = disk.content(files.get(1));
+        byte[] local = sound.clone();
+        Arrays.fill(local, 128 * 3, 128 * 5, (byte) 0);
+        disk.setContent(files.get(1), local);
+        byte[] copy = Arrays.copyOf(local, sound.length + 64);
+        System.arraycopy(sound, 128 * 4, copy, 128 * 4 + 64, sound.length - 128 * 4);
+        DamagedSegment damaged = surveyed(19);
+
+        assertThatIOException().isThrownBy(() -> damaged.patch(content(copy), NO_KEYS));
+
+        assertThat(disk.content(files.get(1))).isEqualTo(local);
     }
 
     @Test
@@ -85,7 +118,7 @@ class DamagedSegmentTest {
         DamagedSegment damaged = surveyed(0);
         assertThatIOException()
                 .isThrownBy(() ->
-                        damaged.patch(new ByteArrayInputStream(other.disk().content(files.get(0))), NO_KEYS))
+                        damaged.patch(content(other.disk().content(files.get(0))), NO_KEYS))
                 .withMessageContaining("other messages");
     }
 
@@ -154,7 +187,7 @@ class DamagedSegmentTest {
         log.tier().add(new TieredSegment(new PartitionId(1, 0), 0, 16, sound.length, 0, 0, false, 0));
         log.completeRecovery();
 
-        surveyed(16).patch(new ByteArrayInputStream(sound), NO_KEYS);
+        surveyed(16).patch(content(sound), NO_KEYS);
 
         assertThat(fixture.payloads()).hasSize(RECORDS);
     }
@@ -173,7 +206,7 @@ class DamagedSegmentTest {
         DamagedSegment damaged = surveyed(0);
 
         assertThatIOException()
-                .isThrownBy(() -> damaged.patch(new ByteArrayInputStream(disk.content(files.get(0))), NO_KEYS))
+                .isThrownBy(() -> damaged.patch(content(disk.content(files.get(0))), NO_KEYS))
                 .withMessageContaining("still unreadable");
     }
 

@@ -9,9 +9,7 @@ import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DamagedRange;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.task.Action;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,8 +17,6 @@ import java.util.Set;
 
 /** Tries the copies of one damaged segment in turn, until no damage is left. Used once, by one thread. */
 final class RepairAttempt {
-
-    private static final int BUFFER_BYTES = 64 << 10;
 
     /** Keeps the health report readable. */
     private static final int FAILURES_MAX = 3;
@@ -71,9 +67,8 @@ final class RepairAttempt {
         // Most snapshots share their objects with the previous one.
         Set<Manifest.Segment> tried = new HashSet<>();
         attempt("the snapshots", () -> store.snapshots().forEach(id -> useSnapshot(store, id, tried)));
-        attempt(
-                "the restored snapshot",
-                () -> store.findRestored().ifPresent(id -> useSnapshot(store, id, new HashSet<>())));
+        Set<Manifest.Segment> triedOld = new HashSet<>();
+        attempt("the restored snapshot", () -> store.originSnapshots().forEach(id -> useSnapshot(store, id, triedOld)));
     }
 
     private void useSnapshot(StoredCopies store, SnapshotId id, Set<Manifest.Segment> tried) {
@@ -97,13 +92,11 @@ final class RepairAttempt {
         }
         List<DamagedRange> before = damaged.ranges();
         attempt(copy.place(), () -> {
-            try (InputStream content = new BufferedInputStream(copy.content().open(), BUFFER_BYTES)) {
-                if (isSameSegment) {
-                    damaged.patch(content, encryption);
-                } else if (content.read() >= 0) {
-                    damaged.splitAt(copy.baseOffset());
-                    damaged.survey(encryption);
-                }
+            if (isSameSegment) {
+                damaged.patch(copy.content(), encryption);
+            } else if (!copy.isEmpty()) {
+                damaged.splitAt(copy.baseOffset());
+                damaged.survey(encryption);
             }
         });
         if (isSameSegment && !damaged.ranges().equals(before)) {

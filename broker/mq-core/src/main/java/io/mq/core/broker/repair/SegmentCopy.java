@@ -3,6 +3,7 @@ package io.mq.core.broker.repair;
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.ObjectStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 
 /**
@@ -12,6 +13,13 @@ import java.util.List;
  * @param content opens the copy; this and reading may block for a long time
  */
 public record SegmentCopy(String place, long baseOffset, ObjectStore.Content content) {
+
+    /** Opens the copy to find out whether the place has any of it. */
+    public boolean isEmpty() throws IOException {
+        try (InputStream in = content.open()) {
+            return in.read() < 0;
+        }
+    }
 
     /** Finds copies on the other replicas. */
     @FunctionalInterface

@@ -8,19 +8,22 @@ import io.mq.core.file.BulkInput;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.History;
+import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.store.StoreState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds copies of segments in the object store. Uses only the current history and the snapshot from which it was
- * restored, because others may have different messages at the same offsets. Calls block on the store.
+ * Finds copies of segments in the object store. Uses only the current history and the one from which it was
+ * restored, up to the restored snapshot, because others may have different messages at the same offsets.
+ * Calls block on the store.
  */
 final class StoredCopies {
 
@@ -52,14 +55,16 @@ final class StoredCopies {
         return ids.stream().filter(id -> id.number() <= last).toList();
     }
 
-    /** Returns the snapshot from which this node was restored, unless it has been pruned. */
-    Optional<SnapshotId> findRestored() throws IOException {
-        Optional<SnapshotId> id =
-                state.origin().map(origin -> new SnapshotId(new History(origin.historyId()), origin.number()));
-        return id.isPresent()
-                        && new SnapshotRepository(store).ids(id.get().history()).contains(id.get())
-                ? id
-                : Optional.empty();
+    /** Returns the snapshot from which this node was restored and its predecessors, newest first, unless pruned. */
+    List<SnapshotId> originSnapshots() throws IOException {
+        Optional<StoreState.Origin> origin = state.origin();
+        if (origin.isEmpty()) {
+            return List.of();
+        }
+        return new SnapshotRepository(store)
+                .ids(new History(origin.get().historyId())).stream()
+                        .filter(id -> id.number() <= origin.get().number())
+                        .toList();
     }
 
     /** Returns a snapshot's segments of the log to which a file belongs. */
@@ -80,12 +85,18 @@ final class StoredCopies {
                 () -> new Parts(id.history(), segment.parts().iterator()));
     }
 
-    /** The concatenation of objects. Their checksums are ignored, because a damaged object has sound batches too. */
+    /**
+     * The concatenation of objects. Their checksums are ignored, because a damaged object has sound batches too. Zeros
+     * replace what an object lacks, so that the later ones keep their positions.
+     */
     private final class Parts extends BulkInput {
 
         private final History history;
         private final Iterator<StoredObject> rest;
         private InputStream current = InputStream.nullInputStream();
+
+        /** The bytes that the current object has yet to supply. */
+        private long remaining;
 
         Parts(History history, Iterator<StoredObject> rest) {
             this.history = history;
@@ -94,13 +105,31 @@ final class StoredCopies {
 
         @Override
         public int read(byte[] target, int from, int length) throws IOException {
-            int count = current.read(target, from, length);
-            while (count < 0 && rest.hasNext()) {
-                current.close();
-                current = store.get(history.key(rest.next().name()));
-                count = current.read(target, from, length);
+            while (remaining == 0 && rest.hasNext()) {
+                openNext();
             }
+            int wanted = (int) Math.min(length, remaining);
+            int count = remaining == 0 ? -1 : current.read(target, from, wanted);
+            if (count < 0 && rest.hasNext()) {
+                Arrays.fill(target, from, from + wanted, (byte) 0);
+                count = wanted;
+            }
+            remaining -= Math.max(0, count);
             return count;
+        }
+
+        private void openNext() throws IOException {
+            current.close();
+            current = InputStream.nullInputStream();
+            StoredObject part = rest.next();
+            remaining = part.bytes();
+            try {
+                current = store.get(history.key(part.name()));
+            } catch (NoSuchObjectException e) {
+                if (!rest.hasNext()) {
+                    throw e;
+                }
+            }
         }
 
         @Override

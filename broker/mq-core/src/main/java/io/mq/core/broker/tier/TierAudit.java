@@ -44,6 +44,12 @@ public final class TierAudit {
     /** @param isLost whether the object is known to be missing or corrupt, as opposed to unreachable */
     private record Finding(String cause, boolean isLost) {}
 
+    enum Condition {
+        SOUND,
+        MISSING,
+        CORRUPT
+    }
+
     TierAudit(StateView state, TierStore store, StoreWriters writers) {
         this.state = state;
         this.store = store;
@@ -100,11 +106,18 @@ public final class TierAudit {
 
     /** Reads a whole object. Returns false if it is missing or corrupt, and throws if the store fails. */
     boolean tryVerify(TieredSegment segment) throws IOException {
+        return verify(segment) == Condition.SOUND;
+    }
+
+    /** Reads a whole object, and throws if the store fails. */
+    Condition verify(TieredSegment segment) throws IOException {
         try {
             read(segment, () -> store.verify(segment));
-            return true;
-        } catch (NoSuchObjectException | CorruptObjectException e) {
-            return false;
+            return Condition.SOUND;
+        } catch (NoSuchObjectException e) {
+            return Condition.MISSING;
+        } catch (CorruptObjectException e) {
+            return Condition.CORRUPT;
         }
     }
 

@@ -7,7 +7,6 @@ import io.mq.core.broker.encryption.LogEncryption;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.encryption.Keyring;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
 import io.mq.core.message.PartitionId;
@@ -20,6 +19,7 @@ import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DecryptedInput;
+import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,6 +27,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,10 +37,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Uploads missing and corrupt tiered objects again, from a replica's copy or from a snapshot's. Every node does this
- * without coordination, because an upload succeeds only with the checksum that is in the object's name.
+ * without coordination, because an upload succeeds only with the checksum that is in the object's name. If no
+ * copy matches that checksum, the node keeps the sound batches of the inexact copies in a local segment.
  *
  * <p>Thread-safe, but only one thread may call {@link #repairDue}. All methods block on the store.
  */
@@ -55,11 +58,14 @@ public final class TierRepair {
     private final TierStore store;
     private final TierAudit audit;
     private final StoreWriters writers;
-    private final Keyring keyring;
+    private final Tiering.Config config;
     private final BrokerPlatform platform;
 
     /** The suspects that wait for the next retry. */
     private final Set<TieredSegment> attempted = new HashSet<>();
+
+    /** The suspects whose local copy has been reported for not matching the object. */
+    private final Set<TieredSegment> mismatched = ConcurrentHashMap.newKeySet();
 
     private volatile SegmentCopy.Replicas replicas = (shard, log, baseOffset) -> List.of();
 
@@ -71,13 +77,13 @@ public final class TierRepair {
             TierStore store,
             TierAudit audit,
             StoreWriters writers,
-            Keyring keyring,
+            Tiering.Config config,
             BrokerPlatform platform) {
         this.shards = shards;
         this.store = store;
         this.audit = audit;
         this.writers = writers;
-        this.keyring = keyring;
+        this.config = config;
         this.platform = platform;
     }
 
@@ -89,6 +95,7 @@ public final class TierRepair {
     /** Repairs new suspects at once, and retries the others with a backoff. */
     void repairDue(Progress progress) throws IOException {
         List<TieredSegment> suspects = audit.suspects();
+        mismatched.removeIf(segment -> !audit.isSuspect(segment));
         boolean isRetry = attempted.isEmpty() || platform.nanoClock().getAsLong() - retryNanos >= 0;
         if (isRetry || suspects.isEmpty()) {
             attempted.clear();
@@ -145,7 +152,7 @@ public final class TierRepair {
         }
         segments.stream()
                 .filter(segment ->
-                        audit.isSuspect(segment) || (isFull && findCopy(segment).isPresent()))
+                        audit.isSuspect(segment) || (isFull && findCopy(segment).or(() -> findCached(segment)).isPresent()))
                 .forEach(doubtful::add);
         doubtful.forEach(segment -> progress.expect(segment.bytes()));
         return repair(doubtful, progress);
@@ -154,12 +161,17 @@ public final class TierRepair {
     private Set<TieredSegment> repair(Collection<TieredSegment> segments, Progress progress) throws IOException {
         Map<StoredObject, TieredSegment> lost = new ConcurrentHashMap<>();
         Set<TieredSegment> postponed = ConcurrentHashMap.newKeySet();
+        Set<TieredSegment> inexact = ConcurrentHashMap.newKeySet();
         Transfers.forEach(segments, segment -> {
             boolean isTransferred = true;
             try {
-                if (!audit.tryVerify(segment)) {
+                TierAudit.Condition condition = audit.verify(segment);
+                if (condition == TierAudit.Condition.CORRUPT) {
+                    inexact.add(segment);
+                }
+                if (condition != TierAudit.Condition.SOUND) {
                     lost.put(TierObjects.of(segment), segment);
-                    isTransferred = tryUploadLocalCopy(segment) || tryUploadFromReplicas(segment, postponed);
+                    isTransferred = tryUploadLocalCopy(segment) || tryUploadFromReplicas(segment, postponed, inexact);
                     if (isTransferred) {
                         lost.remove(TierObjects.of(segment));
                     }
@@ -176,6 +188,8 @@ public final class TierRepair {
             try {
                 if (segment != null && tryUpload(segment, copy, copy.keys().get(0))) {
                     lost.remove(copy.tiered());
+                } else if (segment != null) {
+                    inexact.add(segment);
                 }
             } catch (ObjectStoreException e) {
                 audit.failed(segment, e);
@@ -183,10 +197,38 @@ public final class TierRepair {
             }
             progress.advance(0);
         }
-        audit.beyondRepair(lost.values().stream()
+        List<TieredSegment> left = lost.values().stream()
                 .filter(segment -> !postponed.contains(segment))
-                .toList());
+                .sorted(Comparator.comparing(TieredSegment::objectName))
+                .toList();
+        rebuildLocally(left.stream().filter(inexact::contains).toList());
+        audit.beyondRepair(left);
         return new HashSet<>(lost.values());
+    }
+
+    /** Rebuilds as many segments as fit on the disk without stopping the publishers. */
+    private synchronized void rebuildLocally(List<TieredSegment> segments) throws IOException {
+        if (segments.isEmpty()) {
+            return;
+        }
+        long spareBytes = platform.disk().usableBytes(config.cacheDirectory().getParent()) - config.freeBytesMin();
+        for (TieredSegment segment : segments) {
+            Optional<SegmentLog> log = shards.state().log(segment.partition());
+            // A segment that has a file counts too, because its repair may not have written it yet.
+            spareBytes -= segment.bytes();
+            if (log.isPresent() && spareBytes >= 0 && !segment.isSkipped() && isEvicted(segment)) {
+                LOG.log(Level.WARNING, "Collecting the sound batches of {0} in a local segment", segment.objectName());
+                log.get().damage().rebuildEvicted(segment);
+            }
+        }
+    }
+
+    private boolean isEvicted(TieredSegment segment) {
+        return audit.findTier(segment).isPresent() && findCopy(segment).isEmpty();
+    }
+
+    private Optional<Path> findCached(TieredSegment segment) {
+        return audit.findTier(segment).flatMap(tier -> tier.findCached(segment));
     }
 
     private Optional<Path> findCopy(TieredSegment segment) {
@@ -194,19 +236,34 @@ public final class TierRepair {
     }
 
     private boolean tryUploadLocalCopy(TieredSegment segment) throws IOException {
-        Optional<Path> path = findCopy(segment);
-        if (path.isEmpty() || !isShared()) {
+        Optional<Path> cached = findCached(segment);
+        Optional<Path> local = findCopy(segment);
+        if ((cached.isEmpty() && local.isEmpty()) || !isShared()) {
             return false;
         }
-        try (DiskFile file = platform.disk().open(path.get())) {
+        for (Path path : Stream.concat(cached.stream(), local.stream()).toList()) {
+            if (tryUploadFile(segment, path)) {
+                return true;
+            }
+        }
+        if (local.isPresent() && mismatched.add(segment)) {
+            // The object may still have the batches that are damaged in the local copy.
+            IOException cause = new IOException("it does not match the checksum of " + segment.objectName());
+            shards.state().log(segment.partition()).ifPresent(log -> log.damage().report(segment.baseOffset(), cause));
+        }
+        return false;
+    }
+
+    private boolean tryUploadFile(TieredSegment segment, Path path) throws IOException {
+        try (DiskFile file = platform.disk().open(path)) {
             // A copy that was encrypted after the upload is larger than its object.
             boolean needsDecryption = !segment.isEncrypted() && file.size() > segment.bytes();
             return tryUpload(
                     segment,
                     () -> needsDecryption
-                            ? new DecryptedInput(path.get(), file, encryptionOf(segment.partition()))
+                            ? new DecryptedInput(path, file, encryptionOf(segment.partition()))
                             : new DiskFileInput(file, 0, segment.bytes()),
-                    path.get().toString());
+                    path.toString());
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -215,7 +272,7 @@ public final class TierRepair {
     private BatchEncryption encryptionOf(PartitionId log) throws IOException {
         Topic topic = shards.state().topic(log.topicId()).orElseThrow(() -> new IOException("the topic is deleted"));
         return new LogEncryption(
-                keyring, shards.of(topic, log.partition()).state().keys(), log);
+                config.keyring(), shards.of(topic, log.partition()).state().keys(), log);
     }
 
     /** Without the leader's marker, the store may be a directory that is not shared. A repair would hide that. */
@@ -223,8 +280,11 @@ public final class TierRepair {
         return shards.catalog().leadership().isLeading() || writers.hasLeaderMarker();
     }
 
-    /** @param postponed receives the segment if a replica may have a copy that cannot be used now */
-    private boolean tryUploadFromReplicas(TieredSegment segment, Set<TieredSegment> postponed) throws IOException {
+    /**
+     * @param postponed receives the segment if a replica may have a copy that cannot be used now
+     * @param inexact receives the segment if a replica has a damaged copy, or one that it encrypted after the upload
+     */
+    private boolean tryUploadFromReplicas(TieredSegment segment, Set<TieredSegment> postponed, Set<TieredSegment> inexact) throws IOException {
         PartitionId log = segment.partition();
         Optional<Topic> topic = shards.state().topic(log.topicId());
         // A local copy serves the reads, and is itself repaired from the replicas.
@@ -234,6 +294,9 @@ public final class TierRepair {
         for (SegmentCopy copy : replicas.copies(topic.get().shardOf(log.partition()), log, segment.baseOffset())) {
             try {
                 if (!TierObjects.of(segment).matches(copy.content())) {
+                    if (!copy.isEmpty()) {
+                        inexact.add(segment);
+                    }
                     continue;
                 }
                 if (isShared() && tryUpload(segment, copy.content(), copy.place())) {

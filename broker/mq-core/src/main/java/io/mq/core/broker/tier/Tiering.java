@@ -106,7 +106,7 @@ public final class Tiering implements Closeable, CopySearch {
         StoreWriters writers = new StoreWriters(objects, shards);
         TierAudit audit = new TierAudit(shards.state(), store, writers);
         shards.deletions().holdStoreWhile(writers::conflict);
-        TierRepair repair = new TierRepair(shards, store, audit, writers, config.keyring, platform);
+        TierRepair repair = new TierRepair(shards, store, audit, writers, config, platform);
         SegmentCache cache = new SegmentCache(
                 platform.disk(),
                 config.cacheDirectory,

@@ -112,6 +112,19 @@ class SegmentRepairTest {
     }
 
     @Test
+    void snapshotIsUsedBeyondAMissingPart() throws IOException {
+        snapshot();
+        fixture.publish(TOPIC, 0, "in the second part");
+        snapshot();
+        fixture.restart();
+        store.objects.keySet().removeIf(key -> key.matches(".*/backup/1/0/0*9-0*11-.*"));
+        truncate(segment(0, 9), 0);
+
+        awaitProblem("offsets 9 to 10: no sound copy");
+        assertThat(fixture.fetch(TOPIC, 0, 11)).containsExactly("in the second part");
+    }
+
+    @Test
     void tieredObjectServesReadsAndRepairsTheLocalCopy() throws IOException {
         fixture.broker()
                 .topics()

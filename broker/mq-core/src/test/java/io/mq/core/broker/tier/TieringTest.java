@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -221,6 +222,70 @@ class TieringTest {
         fixture.broker().snapshots().verify(Optional.empty(), true);
 
         eventually(() -> Arrays.equals(store.objects.get(key), sound));
+    }
+
+    @Test
+    void objectIsRepairedFromTheCache() throws IOException {
+        uploadAndEvict();
+        // Without the restart, the tail cache would serve the reads.
+        fixture.restart();
+        assertHealthyAndComplete();
+        String key = objects().get(1);
+
+        byte[] sound = store.objects.remove(key);
+
+        eventually(() -> Arrays.equals(store.objects.get(key), sound));
+    }
+
+    @Test
+    void damagedObjectAndDamagedLocalCopyRepairEachOtherWithoutARead() throws IOException {
+        fixture.set("mq.storage.scrub-bytes-per-second", "0").restart();
+        fixture.publish("t", "appended to the fourth segment");
+        fixture.publish("t", published.get(0));
+        upload();
+        String key = objects().get(3);
+        byte[] sound = store.objects.get(key).clone();
+        store.objects.get(key)[sound.length - 1] ^= 1;
+        disk.flipBit(localSegments().get(3), 9000);
+
+        fixture.passTime(LOCAL_RETENTION);
+
+        eventually(() -> Arrays.equals(store.objects.get(key), sound));
+    }
+
+    @Test
+    void soundBatchesOfACorruptObjectStayReadable() throws IOException {
+        fixture.publish("t", "appended to the fourth segment");
+        fixture.publish("t", published.get(0));
+        uploadAndEvict();
+        fixture.restart();
+        store.objects.get(objects().get(3))[9000] ^= 1;
+
+        awaitMessage(4, "appended to the fourth segment");
+
+        awaitProblem("offsets 3 to 3: no sound copy");
+        fixture.restart();
+        awaitMessage(4, "appended to the fourth segment");
+    }
+
+    @Test
+    void plaintextSnapshotReplacesALostEncryptedObject() throws IOException {
+        snapshot();
+        fixture.set("mq.encryption.master-key", KEYS)
+                .set("mq.checkpoint.interval", "100ms")
+                .restart();
+        uploadAndEvict();
+
+        store.objects.remove(objects().get(1));
+
+        awaitMessage(1, published.get(1));
+        eventually(() -> fixture.broker().status().encryption().plainBytes().equals(OptionalLong.of(0)));
+    }
+
+    private void awaitMessage(long offset, String payload) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> fixture.fetch("t", 0, offset).get(0).equals(payload));
     }
 
     @Test
