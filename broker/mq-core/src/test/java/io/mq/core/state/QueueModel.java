@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /** A simple reference implementation of a queue's documented message states, for comparison with the real queue. */
 final class QueueModel {
     private final RetryPolicy retries;
+    private final boolean isNewestLevel;
     private final List<Message> messages = new ArrayList<>();
 
     private static final class Message {
@@ -33,7 +34,8 @@ final class QueueModel {
         long leaseId;
     }
 
-    QueueModel(RetryPolicy retries) {
+    QueueModel(RetryPolicy retries, boolean isNewestLevel) {
+        this.isNewestLevel = isNewestLevel;
         this.retries = retries;
     }
 
@@ -186,7 +188,7 @@ final class QueueModel {
     }
 
     void prepare(int offset) {
-        if (messages.get(offset).state == DeliveryState.READY) {
+        if (isNewestLevel && messages.get(offset).state == DeliveryState.READY) {
             // The lease has expired, and one delivery uses only one attempt.
             messages.get(offset).attempts--;
         }

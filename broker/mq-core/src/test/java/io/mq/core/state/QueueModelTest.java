@@ -138,8 +138,12 @@ class QueueModelTest {
                     Duration.ZERO,
                     any(List.of(RetryPolicy.AfterLastAttempt.values())),
                     100);
-            model = new QueueModel(retries);
-            commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
+            // The journals of earlier releases are replayed with their own rules.
+            boolean isNewestLevel = random.nextBoolean();
+            model = new QueueModel(retries, isNewestLevel);
+            if (isNewestLevel) {
+                commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
+            }
             commit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 16, Instant.EPOCH));
             commit(new MirrorTopicCommand(1, 0));
             commit(new AppendCommand(QUEUE.partition(), STORED));
