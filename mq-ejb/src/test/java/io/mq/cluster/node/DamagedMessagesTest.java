@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
+import io.mq.core.checkpoint.DamagedOffsets;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +76,37 @@ class DamagedMessagesTest {
             cluster.ask(former, new NodeRequest.SetDraining(true));
             await().atMost(SOON).ignoreExceptions().until(() -> !leader(cluster).equals(former));
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void raftSnapshotListsAllDamagedRangesUntilEveryReplicaHasAnswered() throws IOException {
+        LocalCluster.storeOnStandaloneNode(directory.resolve("n1"), List.of("<first>", "sound", "<last>"));
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
+            cluster.start("n1", directory.resolve("n1"));
+            cluster.start("n2", directory.resolve("n2"));
+            await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
+            cluster.refuseRequests(NodeRequest.ReadSegment.class::isInstance);
+            for (String nodeId : List.of("n1", "n2")) {
+                Path segment = segment(directory.resolve(nodeId));
+                String content = Files.readString(segment, StandardCharsets.ISO_8859_1);
+                flipByteOf(segment, content.indexOf("<first>"));
+                flipByteOf(segment, content.indexOf("<last>"));
+            }
+
+            awaitOffer(cluster, List.of(new DamagedOffsets(0, 1), new DamagedOffsets(2, 3)));
+
+            cluster.refuseRequests(request -> false);
+            awaitOffer(cluster, List.of());
+        }
+    }
+
+    private static void awaitOffer(LocalCluster cluster, List<DamagedOffsets> ranges) {
+        NodeRequest open = new NodeRequest.OpenSnapshot(cluster.describe().shards().get(0).name());
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+            RaftSnapshotOffer offer = RaftSnapshotOffer.decode(cluster.ask("n1", open));
+            assertThat(offer.damaged().values()).containsExactly(ranges);
+        });
     }
 
     @Test
@@ -147,11 +180,15 @@ class DamagedMessagesTest {
     }
 
     private static void flipLastByteOf(Path file) throws IOException {
+        flipByteOf(file, Files.size(file) - 1);
+    }
+
+    private static void flipByteOf(Path file, long position) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-            bytes.seek(bytes.length() - 1);
-            int last = bytes.read();
-            bytes.seek(bytes.length() - 1);
-            bytes.write(last ^ 1);
+            bytes.seek(position);
+            int sound = bytes.read();
+            bytes.seek(position);
+            bytes.write(sound ^ 1);
         }
     }
 }

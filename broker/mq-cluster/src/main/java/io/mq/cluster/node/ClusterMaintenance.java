@@ -37,7 +37,7 @@ final class ClusterMaintenance {
             "this node was removed from its cluster; stop it permanently, or start it with an empty data directory to add it again";
 
     private static final String FETCHING_SNAPSHOT =
-            "this node is fetching a snapshot, because the Raft log no longer has the entries that it missed";
+            "this node is fetching a Raft snapshot, because the Raft log no longer has the entries that it missed";
 
     private static final String LOG_IS_GONE =
             "this node has lost its Raft log; start it with an empty data directory to fetch all data from the other nodes; if the majority is lost for good, run 'mq recover --data-dir DIR'";

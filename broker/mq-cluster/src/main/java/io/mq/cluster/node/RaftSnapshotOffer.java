@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.checkpoint.DamagedOffsets;
 import io.mq.core.checkpoint.SnapshotPiece;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -11,10 +12,10 @@ import java.util.Map;
 /**
  * Describes a snapshot that is open for transfer: the id to use in read requests, and the snapshot's pieces.
  *
- * @param damaged the first damaged offset of each piece that the sender could not repair. It is encoded last, because
- *     versions before 0.5.0 neither send nor read it.
+ * @param damaged the pieces that the sender could not repair, each with the ranges for which it still seeks a copy. It
+ *     is encoded last, because versions before 0.5.0 neither send nor read it.
  */
-record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, Long> damaged) {
+record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, List<DamagedOffsets>> damaged) {
 
     byte[] encoded() {
         return NodeRequest.bytes(out -> {
@@ -25,9 +26,13 @@ record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, 
                 out.writeLong(piece.bytes());
             }
             out.writeInt(damaged.size());
-            for (Map.Entry<String, Long> piece : damaged.entrySet()) {
+            for (Map.Entry<String, List<DamagedOffsets>> piece : damaged.entrySet()) {
                 out.writeUTF(piece.getKey());
-                out.writeLong(piece.getValue());
+                out.writeInt(piece.getValue().size());
+                for (DamagedOffsets range : piece.getValue()) {
+                    out.writeLong(range.from());
+                    out.writeLong(range.toExclusive());
+                }
             }
         });
     }
@@ -39,9 +44,13 @@ record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, 
         for (int i = in.readInt(); i > 0; i--) {
             pieces.add(new SnapshotPiece(in.readUTF(), in.readLong()));
         }
-        Map<String, Long> damaged = new HashMap<>();
+        Map<String, List<DamagedOffsets>> damaged = new HashMap<>();
         for (int i = in.available() > 0 ? in.readInt() : 0; i > 0; i--) {
-            damaged.put(in.readUTF(), in.readLong());
+            List<DamagedOffsets> ranges = new ArrayList<>();
+            damaged.put(in.readUTF(), ranges);
+            for (int j = in.readInt(); j > 0; j--) {
+                ranges.add(new DamagedOffsets(in.readLong(), in.readLong()));
+            }
         }
         return new RaftSnapshotOffer(snapshot, pieces, damaged);
     }

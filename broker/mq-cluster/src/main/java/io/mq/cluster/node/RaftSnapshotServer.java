@@ -1,9 +1,9 @@
 package io.mq.cluster.node;
 
 import io.mq.core.broker.shard.ShardData;
+import io.mq.core.checkpoint.DamagedOffsets;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.state.log.SegmentName;
-import io.mq.core.storage.DamagedRange;
 import io.mq.core.storage.DamagedSegment;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class RaftSnapshotServer implements Closeable {
 
     /** Opens a snapshot for another node. Takes a new checkpoint first if there is enough disk space. */
     RaftSnapshotOffer serve() throws IOException {
-        Map<String, Long> damaged = unrepairable();
+        Map<String, List<DamagedOffsets>> damaged = unrepairable();
         var unused = data.checkpoint();
         OutgoingSnapshot snapshot = data.checkpointer().openSnapshot();
         served.put(snapshot.number(), new ServedSnapshot(snapshot, nanoClock.getAsLong()));
@@ -64,17 +64,29 @@ final class RaftSnapshotServer implements Closeable {
     }
 
     /** Returns the damage that a repair has left, and throws while a segment still awaits its first attempt. */
-    private Map<String, Long> unrepairable() throws IOException {
+    private Map<String, List<DamagedOffsets>> unrepairable() throws IOException {
         data.state().logs().all().forEach(log -> log.damage().checkFiles());
-        Map<String, Long> offsets = new HashMap<>();
+        Map<String, List<DamagedOffsets>> pieces = new HashMap<>();
         for (DamagedSegment damaged : data.damagedSegments().all()) {
-            List<DamagedRange> ranges = damaged.ranges();
-            if (damaged.outcome().isEmpty() || ranges.isEmpty()) {
+            if (damaged.outcome().isEmpty() || damaged.ranges().isEmpty()) {
                 throw new IOException("it must first repair " + damaged.finding());
             }
-            offsets.put(SegmentName.pieceOf(damaged.file()), ranges.get(0).from());
+            pieces.put(SegmentName.pieceOf(damaged.file()), sought(damaged));
         }
-        return offsets;
+        return pieces;
+    }
+
+    /**
+     * Returns the ranges of which the receiver may have the last copy. A complete search has already tried that copy,
+     * and a batch that was of no use, such as one that fails authentication, must not make the receiver wait forever.
+     */
+    private static List<DamagedOffsets> sought(DamagedSegment damaged) {
+        if (!damaged.mayHaveCopy()) {
+            return List.of();
+        }
+        return damaged.retainedRanges().stream()
+                .map(range -> new DamagedOffsets(range.from(), range.toExclusive()))
+                .toList();
     }
 
     byte[] read(NodeRequest.ReadSnapshot request) throws IOException {

@@ -4,8 +4,8 @@ import io.mq.core.file.CheckedFile;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.file.NumberedFile;
 import io.mq.core.state.StateImageCodec;
+import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.ShardDirectory;
@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Receives a snapshot from another node into a staging directory, and then installs it in place of the shard's data.
@@ -34,7 +35,10 @@ import java.util.Set;
  */
 public final class IncomingRaftSnapshot {
 
-    /** The name of a marker file. It exists once all files of the snapshot have been received, verified and fsynced. */
+    /**
+     * The name of a marker file. It exists once all files of the snapshot have been received, verified and fsynced.
+     * Each line after the first names a segment of this node that the installation keeps.
+     */
     private static final String COMPLETE = "complete";
 
     /** The name of a marker file. It exists once the shard's old segments have been deleted. */
@@ -42,6 +46,7 @@ public final class IncomingRaftSnapshot {
 
     private static final String SEGMENTS = "topics";
 
+    private final ShardDirectory directory;
     private final Disk disk;
     private final Path root;
     private final List<SnapshotPiece> pieces;
@@ -49,8 +54,12 @@ public final class IncomingRaftSnapshot {
     /** The names of the pieces that the sender could not repair. */
     private final Set<String> damaged;
 
+    /** The names of this node's segments that the installation keeps. Set by {@link #check}. */
+    private List<String> kept = List.of();
+
     private IncomingRaftSnapshot(ShardDirectory directory, List<SnapshotPiece> pieces, Set<String> damaged) {
         this.damaged = damaged;
+        this.directory = directory;
         this.disk = directory.disk();
         this.root = directory.incoming();
         this.pieces = pieces;
@@ -65,31 +74,21 @@ public final class IncomingRaftSnapshot {
      * Starts receiving a snapshot with segments of which the sender has found no sound copy. They are accepted as they
      * are, because one lost batch must not keep a shard from being replicated.
      *
-     * @param damaged the first damaged offset of each such piece, by name
+     * @param damaged for each such piece by name, the damaged ranges of which this node may have the last copy
      * @throws IOException if the installation would delete a sound copy of damaged data
      */
     public static IncomingRaftSnapshot begin(
-            ShardDirectory directory, List<SnapshotPiece> pieces, Map<String, Long> damaged) throws IOException {
+            ShardDirectory directory, List<SnapshotPiece> pieces, Map<String, List<DamagedOffsets>> damaged)
+            throws IOException {
         for (SnapshotPiece piece : pieces) {
             if (damaged.containsKey(piece.name())) {
-                requireNoCopy(directory.disk(), directory.topics().resolve(piece.name()), damaged.get(piece.name()));
+                LocalCopies.requireNone(directory, piece, damaged.get(piece.name()));
             }
         }
         IncomingRaftSnapshot snapshot =
                 new IncomingRaftSnapshot(directory, List.copyOf(pieces), Set.copyOf(damaged.keySet()));
         snapshot.prepare();
         return snapshot;
-    }
-
-    private static void requireNoCopy(Disk disk, Path file, long offset) throws IOException {
-        // The sender may lack the whole next segment.
-        for (Path own : List.of(file, file.resolveSibling(NumberedFile.name(offset, ".log")))) {
-            if (SegmentFile.isIntactThrough(disk, own, offset)) {
-                throw new IOException(
-                        "%s has offset %d, which is damaged on the sender; waiting for the sender to repair it"
-                                .formatted(own, offset));
-            }
-        }
     }
 
     private void prepare() throws IOException {
@@ -122,7 +121,7 @@ public final class IncomingRaftSnapshot {
         }
     }
 
-    /** Returns the partition directories under the given staging directory. */
+    /** Returns the partition directories under a directory of topics. */
     private static List<Path> partitions(Disk disk, Path segments) throws IOException {
         List<Path> partitions = new ArrayList<>();
         for (Path topic : disk.list(segments)) {
@@ -162,7 +161,7 @@ public final class IncomingRaftSnapshot {
     }
 
     /**
-     * Verifies and fsyncs all pieces (files) of the snapshot.
+     * Verifies and fsyncs all pieces (files) of the snapshot, and the local segments that the installation keeps.
      *
      * @return the state contained in the snapshot
      * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again
@@ -195,6 +194,7 @@ public final class IncomingRaftSnapshot {
             disk.delete(e.file());
             throw e;
         }
+        kept = LocalCopies.forceTiered(directory, image, pieces);
         return image;
     }
 
@@ -215,7 +215,10 @@ public final class IncomingRaftSnapshot {
      * crash.
      */
     void accept() throws IOException {
-        disk.replace(root.resolve(COMPLETE), COMPLETE.getBytes(StandardCharsets.UTF_8));
+        String marker = COMPLETE + "\n" + String.join("\n", kept);
+        disk.replace(root.resolve(COMPLETE), marker.getBytes(StandardCharsets.UTF_8));
+        // This cannot wait for finish(), because discarding the shard's state deletes its segments.
+        stageKept(directory);
     }
 
     /** Deletes the received files without installing them. */
@@ -238,6 +241,7 @@ public final class IncomingRaftSnapshot {
             return;
         }
         if (!disk.exists(root.resolve(CLEARED))) {
+            stageKept(directory);
             disk.deleteTree(directory.topics());
             disk.replace(root.resolve(CLEARED), CLEARED.getBytes(StandardCharsets.UTF_8));
         }
@@ -248,6 +252,38 @@ public final class IncomingRaftSnapshot {
         disk.delete(root.resolve(COMPLETE));
         disk.forceDirectory(root);
         disk.deleteTree(root);
+    }
+
+    /** Moves the segments that the marker lists to the received ones. It can be repeated after a crash. */
+    private static void stageKept(ShardDirectory directory) throws IOException {
+        Disk disk = directory.disk();
+        Set<String> names = readKept(disk, directory.incoming().resolve(COMPLETE));
+        for (Path partition : partitions(disk, directory.topics())) {
+            Path target = directory
+                    .incoming()
+                    .resolve(SEGMENTS)
+                    .resolve(directory.topics().relativize(partition).toString());
+            for (Path segment : disk.list(partition)) {
+                Path staged = target.resolve(segment.getFileName());
+                // A repair may have put an empty file in the place of one that has been moved.
+                if (names.contains(SegmentName.pieceOf(segment)) && !disk.exists(staged)) {
+                    disk.createDirectories(target);
+                    disk.rename(segment, staged);
+                }
+            }
+            // An earlier process may have renamed the files without an fsync.
+            if (disk.exists(target)) {
+                disk.forceDirectory(target);
+            }
+        }
+    }
+
+    private static Set<String> readKept(Disk disk, Path marker) throws IOException {
+        try (DiskFile file = disk.open(marker)) {
+            byte[] bytes = new byte[Math.toIntExact(file.size())];
+            file.readFully(ByteBuffer.wrap(bytes), 0);
+            return new String(bytes, StandardCharsets.UTF_8).lines().skip(1).collect(Collectors.toSet());
+        }
     }
 
     /** Returns whether an installation has begun and not finished. */

@@ -14,6 +14,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.file.CorruptFileException;
@@ -23,13 +24,17 @@ import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.queue.DelayIndex;
+import io.mq.core.storage.LogTier;
+import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -256,15 +261,96 @@ class RaftSnapshotTest {
         assertThat(receiver.fixture.data().journal().isHealthy()).isTrue();
     }
 
-    @Test
-    void damagedSegmentDoesNotReplaceASoundOne() throws IOException {
+    private IncomingRaftSnapshot beginWithDamage(OutgoingSnapshot snapshot, DamagedOffsets... ranges) throws IOException {
+        return IncomingRaftSnapshot.begin(
+                receiver.fixture.directory(),
+                snapshot.pieces(),
+                Map.of(snapshot.pieces().get(1).name(), List.of(ranges)));
+    }
+
+    /** @param damagedByte 10 is in the header of the receiver's first batch, and 200 in its payload */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 200})
+    void damagedSegmentDoesNotReplaceAnyIntactBatch(int damagedByte) throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
             receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
-            Map<String, Long> damaged = Map.of(snapshot.pieces().get(1).name(), 1L);
+            receiver.disk.flipBit(receiver.segments().get(0), 8L * damagedByte);
+            DamagedOffsets first = new DamagedOffsets(0, 1);
+
             assertThatIOException()
-                    .isThrownBy(
-                            () -> IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), damaged))
+                    .isThrownBy(() -> beginWithDamage(snapshot, new DamagedOffsets(0, 2)))
                     .withMessageContaining("waiting for the sender to repair it");
+            assertThatIOException()
+                    .isThrownBy(() -> beginWithDamage(snapshot, first, new DamagedOffsets(59, 60)))
+                    .withMessageContaining("waiting for the sender to repair it");
+            assertThat(beginWithDamage(snapshot, first).pieces()).isEqualTo(snapshot.pieces());
+        }
+    }
+
+    /** Tiers and evicts the sender's complete segments, while the receiver lags with all of their files. */
+    private List<TieredSegment> evictOnSender() throws IOException {
+        receiver.member.deliver(Integer.MAX_VALUE);
+        receiver.fixture.data().checkpoint();
+        sender.fixture
+                .data()
+                .journal()
+                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
+                .join();
+        LogTier tier = sender.fixture.log(topic.partition(0)).tier();
+        for (LogTier.Pending file : tier.pending()) {
+            TieredSegment row = new TieredSegment(
+                    topic.partition(0), file.baseOffset(), file.endOffset(), file.bytes(), 0, 0, false, 0);
+            sender.fixture
+                    .data()
+                    .journal()
+                    .submit(new AddTieredSegmentCommand(row))
+                    .join();
+            tier.evict(row);
+        }
+        publish("later", 1);
+        sender.fixture.data().checkpoint();
+        assertThat(tier.segments()).hasSizeGreaterThan(2).noneMatch(row -> tier.findCopy(row)
+                .isPresent());
+        return List.copyOf(tier.segments());
+    }
+
+    @Test
+    void receiverKeepsItsIntactCopiesOfTieredSegments() throws IOException {
+        List<TieredSegment> rows = evictOnSender();
+        Path truncated = receiver.segments().get(1);
+        receiver.disk.setContent(truncated, Arrays.copyOf(receiver.disk.content(truncated), 500));
+
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+
+        LogTier tier = receiver.fixture.log(topic.partition(0)).tier();
+        assertThat(rows).filteredOn(row -> !tier.isLocal(row)).containsExactly(rows.get(1));
+    }
+
+    @Test
+    void copiesOfTieredSegmentsSurviveAPowerCutAtAnyStepOfTheInstallation() throws IOException {
+        int tiered = evictOnSender().size();
+        List<Path> copies = receiver.segments().subList(0, tiered);
+        List<SimulatedDisk> cuts = new ArrayList<>();
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot fetched = RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+            receiver.disk.setHook((operation, path) -> {
+                for (SimulatedDisk.Survival survival : SimulatedDisk.Survival.values()) {
+                    cuts.add(receiver.disk.afterPowerCut(survival, random));
+                }
+            });
+            receiver.install(fetched);
+            receiver.disk.setHook((operation, path) -> {});
+        }
+
+        assertThat(cuts).isNotEmpty();
+        for (SimulatedDisk disk : cuts) {
+            IncomingRaftSnapshot.finish(
+                    new ShardDirectory(disk, receiver.fixture.directory().root(), 0), new InMemoryCheckpointStore());
+            for (Path copy : copies) {
+                assertThat(disk.content(copy)).isEqualTo(receiver.disk.content(copy));
+            }
         }
     }
 
@@ -364,7 +450,8 @@ class RaftSnapshotTest {
         sender.fixture.directory().disk().replace(lost, new byte[0]);
         try (OutgoingSnapshot snapshot = open()) {
             assertThat(snapshot.pieces()).anyMatch(piece -> piece.bytes() == 0);
-            Map<String, Long> damaged = Map.of(snapshot.pieces().get(1).name(), 0L);
+            Map<String, List<DamagedOffsets>> damaged =
+                    Map.of(snapshot.pieces().get(1).name(), List.of());
             IncomingRaftSnapshot begun =
                     IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), damaged);
             receiver.install(RaftSnapshotTransfer.fetch(snapshot, begun, random));

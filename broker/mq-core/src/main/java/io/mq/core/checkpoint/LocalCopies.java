@@ -1,0 +1,87 @@
+package io.mq.core.checkpoint;
+
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.NumberedFile;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.log.SegmentName;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.SegmentFile;
+import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.ShardDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+/** Finds the files on the receiver of a Raft snapshot that may be the last sound copy of their messages. */
+final class LocalCopies {
+
+    private static final String SUFFIX = ".log";
+
+    private LocalCopies() {}
+
+    /** Throws if this node has an intact batch in any of the ranges that are damaged in the sender's piece. */
+    static void requireNone(ShardDirectory directory, SnapshotPiece piece, List<DamagedOffsets> ranges)
+            throws IOException {
+        Disk disk = directory.disk();
+        Path replaced = directory.topics().resolve(piece.name());
+        // A range also covers the following segments if the sender lacks their files.
+        for (Path own : disk.list(replaced.getParent())) {
+            if (NumberedFile.hasSuffix(own, SUFFIX)
+                    && overlaps(ranges, NumberedFile.numberOf(own), Long.MAX_VALUE)
+                    && NumberedFile.numberOf(own) >= NumberedFile.numberOf(replaced)
+                    && hasIntactBatch(disk, own, ranges)) {
+                throw new IOException(
+                        "%s has messages that are damaged on the sender; waiting for the sender to repair it"
+                                .formatted(own));
+            }
+        }
+    }
+
+    private static boolean hasIntactBatch(Disk disk, Path file, List<DamagedOffsets> ranges) throws IOException {
+        AtomicBoolean isFound = new AtomicBoolean();
+        SegmentSalvage.scan(disk, file, Long.MAX_VALUE, (batch, position) -> {
+            if (overlaps(ranges, batch.baseOffset(), batch.nextOffset())) {
+                isFound.set(true);
+            }
+        });
+        return isFound.get();
+    }
+
+    private static boolean overlaps(List<DamagedOffsets> ranges, long from, long toExclusive) {
+        return ranges.stream().anyMatch(range -> from < range.toExclusive() && range.from() < toExclusive);
+    }
+
+    /**
+     * Fsyncs this node's intact copies of the tiered segments that the sender has evicted, and returns their piece
+     * names. The objects may be corrupt by now, so only an eviction, which reads the object back, may delete them.
+     */
+    static List<String> forceTiered(ShardDirectory directory, StateImage image, List<SnapshotPiece> pieces)
+            throws IOException {
+        Disk disk = directory.disk();
+        Set<String> offered = pieces.stream().map(SnapshotPiece::name).collect(Collectors.toSet());
+        List<String> names = new ArrayList<>();
+        for (TieredSegment row : image.rows(Logs.TIERED).values()) {
+            Topic topic = image.rows(Catalog.TOPICS).get(row.partition().topicId());
+            if (topic == null) {
+                continue;
+            }
+            Path own = directory.partition(topic, row.partition()).resolve(NumberedFile.name(row.baseOffset(), SUFFIX));
+            String name = SegmentName.pieceOf(own);
+            if (!offered.contains(name) && SegmentFile.isIntactThrough(disk, own, row.endOffset() - 1)) {
+                try (DiskFile file = disk.open(own)) {
+                    file.force();
+                }
+                names.add(name);
+            }
+        }
+        return names;
+    }
+}
