@@ -102,7 +102,8 @@ class DamagedMessagesTest {
     }
 
     private static void awaitOffer(LocalCluster cluster, List<DamagedOffsets> ranges) {
-        NodeRequest open = new NodeRequest.OpenSnapshot(cluster.describe().shards().get(0).name());
+        NodeRequest open =
+                new NodeRequest.OpenSnapshot(cluster.describe().shards().get(0).name());
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             RaftSnapshotOffer offer = RaftSnapshotOffer.decode(cluster.ask("n1", open));
             assertThat(offer.damaged().values()).containsExactly(ranges);

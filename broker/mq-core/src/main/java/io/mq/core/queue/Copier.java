@@ -245,7 +245,8 @@ final class Copier {
                 .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
                         .filter(now -> isStillSkippable(item, now))
                         .isPresent())
-                .map(item -> new MessageSettlement(item.offset(), item.rangeEnd().orElse(0), SettlementAction.SKIP))
+                .map(item ->
+                        new MessageSettlement(item.offset(), item.rangeEnd().orElse(0), SettlementAction.SKIP))
                 .toList();
         if (skips.isEmpty()) {
             return CompletableFuture.completedFuture(false);

@@ -110,11 +110,13 @@ public final class QueueOperations {
                 new MessageSettlement(first.offset(), first.offset() + count, SettlementAction.DISCARD_PARKED);
         return context.host()
                 .deletions()
-                .submitRequested(what, () -> context.upToDate(group, topicName)
-                        .thenCompose(topic -> context.settle(
-                                topic,
-                                new QueueId(group, Catalog.require(topic, first.partition())),
-                                List.of(discard))))
+                .submitRequested(
+                        what,
+                        () -> context.upToDate(group, topicName)
+                                .thenCompose(topic -> context.settle(
+                                        topic,
+                                        new QueueId(group, Catalog.require(topic, first.partition())),
+                                        List.of(discard))))
                 .thenApply(states -> states.get(0).isPresent() ? count : 0L);
     }
 

@@ -79,7 +79,9 @@ public final class DamagedSegment {
     /** Returns the damaged ranges. Before the first survey, the whole segment is suspect. */
     public List<DamagedRange> ranges() {
         List<DamagedRange> known = ranges;
-        return known == null ? List.of(new DamagedRange(baseOffset(), log.endOf(segment), 0, Integer.MAX_VALUE)) : known;
+        return known == null
+                ? List.of(new DamagedRange(baseOffset(), log.endOf(segment), 0, Integer.MAX_VALUE))
+                : known;
     }
 
     /** Returns the damaged ranges that do not precede the log start offset. */

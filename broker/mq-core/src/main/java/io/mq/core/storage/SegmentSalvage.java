@@ -40,7 +40,8 @@ public final class SegmentSalvage {
     public static long scan(Disk disk, Path path, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor)
             throws IOException {
         try (DiskFile file = disk.open(path)) {
-            return new SegmentSalvage(file::readFully, file.size()).scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
+            return new SegmentSalvage(file::readFully, file.size())
+                    .scan(NumberedFile.numberOf(path), endOffsetMax, visitor);
         }
     }
 

@@ -261,7 +261,8 @@ class RaftSnapshotTest {
         assertThat(receiver.fixture.data().journal().isHealthy()).isTrue();
     }
 
-    private IncomingRaftSnapshot beginWithDamage(OutgoingSnapshot snapshot, DamagedOffsets... ranges) throws IOException {
+    private IncomingRaftSnapshot beginWithDamage(OutgoingSnapshot snapshot, DamagedOffsets... ranges)
+            throws IOException {
         return IncomingRaftSnapshot.begin(
                 receiver.fixture.directory(),
                 snapshot.pieces(),
@@ -309,8 +310,9 @@ class RaftSnapshotTest {
         }
         publish("later", 1);
         sender.fixture.data().checkpoint();
-        assertThat(tier.segments()).hasSizeGreaterThan(2).noneMatch(row -> tier.findCopy(row)
-                .isPresent());
+        assertThat(tier.segments())
+                .hasSizeGreaterThan(2)
+                .noneMatch(row -> tier.findCopy(row).isPresent());
         return List.copyOf(tier.segments());
     }
 

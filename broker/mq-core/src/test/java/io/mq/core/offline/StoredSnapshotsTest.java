@@ -45,7 +45,8 @@ class StoredSnapshotsTest {
             Configuration configuration = Configuration.read(Set.of(), key -> Optional.empty());
             BrokerPlatform platform = BrokerPlatform.real(BrokerListener.NONE);
             return new StoredSnapshots(
-                    new OfflineContext(configuration, platform, directory -> node.store(), out, out, path -> {}), store);
+                    new OfflineContext(configuration, platform, directory -> node.store(), out, out, path -> {}),
+                    store);
         }
     }
 

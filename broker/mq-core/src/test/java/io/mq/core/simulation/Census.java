@@ -58,7 +58,8 @@ final class Census {
             }
             Set<Position> found = new HashSet<>();
             addBatches(found, name.group(2), name.group(3), content);
-            if (recorded.contains(key.substring(history.length() + 1)) || (listed.contains(key) && name.group(1).equals("backup"))) {
+            if (recorded.contains(key.substring(history.length() + 1))
+                    || (listed.contains(key) && name.group(1).equals("backup"))) {
                 inAnyObject.addAll(found);
             }
             if (hasChecksum(content, name.group(4))) {

@@ -88,7 +88,9 @@ record FinalChecks(
                     .filter(message -> {
                         var position = new Census.Position(
                                 topic.id(), Integer.toString(message.partition()), message.offset());
-                        return world.machine.hasLimit() ? census.copiesOf(position).exist() : census.hasSoundBatch(position);
+                        return world.machine.hasLimit()
+                                ? census.copiesOf(position).exist()
+                                : census.hasSoundBatch(position);
                     })
                     .toList();
         });

@@ -117,8 +117,7 @@ class DamagedSegmentTest {
         disk.flipBit(files.get(0), 8 * 100);
         DamagedSegment damaged = surveyed(0);
         assertThatIOException()
-                .isThrownBy(() ->
-                        damaged.patch(content(other.disk().content(files.get(0))), NO_KEYS))
+                .isThrownBy(() -> damaged.patch(content(other.disk().content(files.get(0))), NO_KEYS))
                 .withMessageContaining("other messages");
     }
 

@@ -65,7 +65,8 @@ public final class SnapshotLoadCommand extends SampledCommand {
         load.perSecond();
         snapshots.create(true);
         Rounds.inOrder(rounds.count(), List.of(0, rate))
-                .run((round, perSecond) -> compare(perSecond == 0 ? "full_speed" : "paced", perSecond, load, snapshots));
+                .run((round, perSecond) ->
+                        compare(perSecond == 0 ? "full_speed" : "paced", perSecond, load, snapshots));
     }
 
     private void compare(String name, int perSecond, PublishRate load, SnapshotClient snapshots)

@@ -151,8 +151,11 @@ public final class TierRepair {
             store.list(doubtful::remove);
         }
         segments.stream()
-                .filter(segment ->
-                        audit.isSuspect(segment) || (isFull && findCopy(segment).or(() -> findCached(segment)).isPresent()))
+                .filter(segment -> audit.isSuspect(segment)
+                        || (isFull
+                                && findCopy(segment)
+                                        .or(() -> findCached(segment))
+                                        .isPresent()))
                 .forEach(doubtful::add);
         doubtful.forEach(segment -> progress.expect(segment.bytes()));
         return repair(doubtful, progress);
@@ -249,7 +252,9 @@ public final class TierRepair {
         if (local.isPresent() && mismatched.add(segment)) {
             // The object may still have the batches that are damaged in the local copy.
             IOException cause = new IOException("it does not match the checksum of " + segment.objectName());
-            shards.state().log(segment.partition()).ifPresent(log -> log.damage().report(segment.baseOffset(), cause));
+            shards.state()
+                    .log(segment.partition())
+                    .ifPresent(log -> log.damage().report(segment.baseOffset(), cause));
         }
         return false;
     }
@@ -284,7 +289,8 @@ public final class TierRepair {
      * @param postponed receives the segment if a replica may have a copy that cannot be used now
      * @param inexact receives the segment if a replica has a damaged copy, or one that it encrypted after the upload
      */
-    private boolean tryUploadFromReplicas(TieredSegment segment, Set<TieredSegment> postponed, Set<TieredSegment> inexact) throws IOException {
+    private boolean tryUploadFromReplicas(
+            TieredSegment segment, Set<TieredSegment> postponed, Set<TieredSegment> inexact) throws IOException {
         PartitionId log = segment.partition();
         Optional<Topic> topic = shards.state().topic(log.topicId());
         // A local copy serves the reads, and is itself repaired from the replicas.
