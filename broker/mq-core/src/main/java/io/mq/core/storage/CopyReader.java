@@ -1,7 +1,6 @@
 package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
-import io.mq.core.objectstore.ObjectStore;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,7 +20,7 @@ final class CopyReader implements Closeable {
     /** Each hole costs up to three downloads of the copy. */
     private static final int HOLES_MAX = 16;
 
-    private final ObjectStore.Content content;
+    private final DamagedSegment.Copy content;
     private InputStream in;
 
     /** The position of {@link #in}. */
@@ -35,7 +34,7 @@ final class CopyReader implements Closeable {
     /** A batch of which only the header is verified, with its position in the copy. */
     record Found(RecordBatch batch, long position) {}
 
-    CopyReader(ObjectStore.Content content, long baseOffset) throws IOException {
+    CopyReader(DamagedSegment.Copy content, long baseOffset) throws IOException {
         this.content = content;
         this.offset = baseOffset;
         this.in = open();

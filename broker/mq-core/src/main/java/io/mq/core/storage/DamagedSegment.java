@@ -1,8 +1,8 @@
 package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.objectstore.ObjectStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -29,6 +29,12 @@ public final class DamagedSegment {
 
     /** The ranges that the last complete search has left. */
     private volatile List<DamagedRange> lost = List.of();
+
+    /** Another copy of the file, which may be opened several times. */
+    @FunctionalInterface
+    public interface Copy {
+        InputStream open() throws IOException;
+    }
 
     /** A copy could be read, but it is damaged too. */
     public static final class DamagedCopyException extends IOException {
@@ -119,7 +125,7 @@ public final class DamagedSegment {
     }
 
     /** Repairs what it can from a copy of the file, fsyncs the result, and verifies it with a new survey. */
-    public void patch(ObjectStore.Content copy, BatchEncryption encryption) throws IOException {
+    public void patch(Copy copy, BatchEncryption encryption) throws IOException {
         SegmentPatch patch = new SegmentPatch(log, segment, encryption);
         List<DamagedRange> before = ranges();
         try (CopyReader reader = new CopyReader(copy, baseOffset())) {

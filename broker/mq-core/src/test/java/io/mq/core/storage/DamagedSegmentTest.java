@@ -8,7 +8,6 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
-import io.mq.core.objectstore.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,13 +57,13 @@ class DamagedSegmentTest {
         return damaged;
     }
 
-    private static ObjectStore.Content damagedIn(int batch, byte[] sound) {
+    private static DamagedSegment.Copy damagedIn(int batch, byte[] sound) {
         byte[] copy = sound.clone();
         copy[128 * batch + 100] ^= 1;
         return content(copy);
     }
 
-    private static ObjectStore.Content content(byte[] bytes) {
+    private static DamagedSegment.Copy content(byte[] bytes) {
         return () -> new ByteArrayInputStream(bytes);
     }
 

@@ -93,7 +93,7 @@ final class RepairAttempt {
         List<DamagedRange> before = damaged.ranges();
         attempt(copy.place(), () -> {
             if (isSameSegment) {
-                damaged.patch(copy.content(), encryption);
+                damaged.patch(copy.content()::open, encryption);
             } else if (!copy.isEmpty()) {
                 damaged.splitAt(copy.baseOffset());
                 damaged.survey(encryption);
