@@ -114,7 +114,7 @@ final class BatchMatcher {
                 List<Journaled> accepted =
                         pending.stream().filter(each -> !each.mayBeRefused).toList();
                 if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps))) {
-                    fillBefore(pending, batch.offset, gaps);
+                    fillBefore(pending, batch.offset, gaps, !hasMatch);
                 }
                 pending.clear();
                 next = batch.offset + batch.fingerprint.count;
@@ -176,8 +176,12 @@ final class BatchMatcher {
         return fits;
     }
 
-    /** Fills a gap that ends at an offset with the last batches. The earlier ones may have been tiered or deleted. */
-    private static void fillBefore(List<Journaled> batches, long end, List<Range> gaps) {
+    /**
+     * Fills a gap that ends at an offset with the last batches. The earlier ones may have been tiered or deleted.
+     *
+     * @param isJournalStart whether no batch precedes them in the journal, which may then begin inside the gap
+     */
+    private static void fillBefore(List<Journaled> batches, long end, List<Range> gaps, boolean isJournalStart) {
         long start = end;
         for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused; first--) {
             start -= batches.get(first).fingerprint.count;
@@ -185,6 +189,12 @@ final class BatchMatcher {
                 place(batches.subList(first, batches.size()), start);
                 return;
             }
+        }
+        Range needed = new Range(start, end);
+        if (isJournalStart
+                && batches.stream().noneMatch(batch -> batch.isApplied)
+                && needed.without(gaps).isEmpty()) {
+            place(batches, start);
         }
     }
 

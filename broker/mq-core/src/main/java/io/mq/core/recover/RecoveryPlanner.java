@@ -148,12 +148,13 @@ final class RecoveryPlanner {
         }
         if (!historyOption.isEmpty()) {
             History given = History.parse(historyOption);
-            if (given.list(store.get(), "").isEmpty()) {
+            OldHistory old = new OldHistory(store.get(), given);
+            if (given.list(store.get(), "").isEmpty() && !old.hasSnapshots()) {
                 throw new StartupException(
                         StartupFailure.BAD_CONFIGURATION,
                         "the object store has no history %s; check --history and --store-url".formatted(given));
             }
-            return Optional.of(new OldHistory(store.get(), given));
+            return Optional.of(old);
         }
         Optional<OldHistory> recorded = shards.stream()
                 .map(shard -> StoreState.historyId(shard.image()))

@@ -406,6 +406,39 @@ class OfflineRecoveryTest {
     }
 
     @Test
+    void journalThatBeginsInsideAGapBeforeALargeBatchIsKept() throws IOException {
+        start();
+        publish("destroyed");
+        restart();
+        restart();
+        publish("journaled", "x".repeat((256 << 10) - 8));
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        disk.delete(SEGMENT);
+
+        recover();
+
+        assertThat(read("orders", 1)).hasSize(2).startsWith("journaled");
+    }
+
+    @Test
+    void historyOfWhichOnlyAManifestIsLeftIsAccepted() throws IOException {
+        MemoryObjectStore objects = new MemoryObjectStore();
+        store = Optional.of(objects);
+        start();
+        takeSnapshot();
+        publish("kept");
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        objects.objects.keySet().removeIf(key -> !key.startsWith("manifests/"));
+        history = objects.objects.firstKey().split("[/-]")[1];
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("kept");
+    }
+
+    @Test
     void journalThatBeginsAfterAClockStepIsKept() throws IOException {
         start();
         publish("before");
