@@ -34,7 +34,7 @@ public final class OfflineCommands {
         boolean isDeep = Boolean.parseBoolean(options.get("deep"));
         return switch (command) {
             case "list" -> StoredSnapshots.task(StoredSnapshots::list);
-            case "verify" -> StoredSnapshots.task(snapshots -> snapshots.printVerdict(id, isDeep));
+            case "verify" -> StoredSnapshots.task(snapshots -> snapshots.printVerification(id, isDeep));
             case "restore" ->
                 StoredSnapshots.task(snapshots -> SnapshotRestore.run(
                         snapshots, id, SnapshotRestore.Mode.valueOf(options.get("mode")), options.get("settings")));

@@ -81,7 +81,7 @@ public record StoredSnapshots(OfflineContext context, ObjectStore store) {
     }
 
     /** Implements {@code mq snapshot verify}, which also fails if a segment was already damaged when it was saved. */
-    public void printVerdict(String id, boolean isDeep) throws IOException {
+    public void printVerification(String id, boolean isDeep) throws IOException {
         Manifest manifest = verify(id, isDeep);
         if (manifest.segments().anyMatch(Manifest.Segment::isDamaged)) {
             throw new StartupException(

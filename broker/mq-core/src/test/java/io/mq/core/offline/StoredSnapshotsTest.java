@@ -52,7 +52,7 @@ class StoredSnapshotsTest {
 
     @Test
     void soundSnapshotIsComplete() throws IOException {
-        takeSnapshot(false).printVerdict("", true);
+        takeSnapshot(false).printVerification("", true);
 
         assertThat(printed.toString(StandardCharsets.UTF_8)).contains("is complete");
     }
@@ -61,7 +61,7 @@ class StoredSnapshotsTest {
     void snapshotThatLacksMessagesFailsVerification() throws IOException {
         StoredSnapshots snapshots = takeSnapshot(true);
 
-        assertThatThrownBy(() -> snapshots.printVerdict("", true))
+        assertThatThrownBy(() -> snapshots.printVerification("", true))
                 .isInstanceOfSatisfying(
                         StartupException.class, e -> assertThat(e.failure()).isEqualTo(StartupFailure.CORRUPT_DATA))
                 .hasMessageContaining("cannot be restored in full");

@@ -95,11 +95,11 @@ public record SnapshotCommand(CliInvocation call) {
                 call,
                 SNAPSHOTS.below("verify").with("snapshot", id).with("deep", isDeep),
                 "verified",
-                job -> verdict(job, isDeep));
+                job -> describeVerification(job, isDeep));
     }
 
     /** The job also succeeds if a segment was saved in a damaged state, and then lists that segment as a problem. */
-    private static String verdict(Json job, boolean isDeep) {
+    private static String describeVerification(Json job, boolean isDeep) {
         String id = job.text("snapshot");
         if (!job.texts("problems").isEmpty()) {
             throw ExitException.damaged(
