@@ -200,7 +200,7 @@ final class RestoreLoss {
     }
 
     /**
-     * Creates an empty file wherever a log lacks its oldest segment, because the node would not start otherwise. Version
+     * Creates an empty file wherever a log lacks its oldest segment, because the node might not start otherwise. Version
      * 0.4.0 took such snapshots if the node had lost that file.
      */
     void coverLogStarts(ShardDirectory shard, StateImage image) throws IOException {

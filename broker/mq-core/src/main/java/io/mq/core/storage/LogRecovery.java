@@ -1,5 +1,7 @@
 package io.mq.core.storage;
 
+import java.util.TreeSet;
+import java.util.NavigableSet;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NumberedFile;
@@ -28,6 +30,9 @@ final class LogRecovery {
     /** The base offsets of the segments that were created after the checkpoint. */
     private final Set<Long> leftovers = new HashSet<>();
 
+    /** The base offsets of the segments that have an index file. */
+    private final NavigableSet<Long> indexed = new TreeSet<>();
+
     /** Whether the active segment's file is longer than the checkpoint recorded. */
     private boolean hasTail;
 
@@ -49,6 +54,7 @@ final class LogRecovery {
             if (SegmentRewrite.isLeftover(file) || NumberedFile.hasSuffix(file, SegmentRescue.SUFFIX)) {
                 storage.disk().delete(file);
             }
+            SegmentIndexes.findBaseOffset(file).ifPresent(indexed::add);
             if (!LogSegment.isLog(file)) {
                 continue;
             }
@@ -87,21 +93,29 @@ final class LogRecovery {
     }
 
     /**
-     * Truncates the data that follows the last checkpointed or replayed batch.
+     * Returns the base offset of the missing segment that contains the log start offset. A repair needs it to find the
+     * segment's copies. After a trim it precedes the log start offset, and only the name of the index shows it.
      *
-     * @param segments the log's segments after the replay
-     * @param start the first offset after the replay that is retained and not tiered
-     * @return the number of bytes removed
-     * @throws CorruptFileException if the segment that contains that offset is missing
+     * @throws CorruptFileException if it is unknown
      */
-    long complete(LogSegment[] segments, long start) throws IOException {
-        LogSegment oldest = segments[0];
-        if (oldest.baseOffset() > start) {
+    long baseOfMissing(long start, LogSegment oldest) throws CorruptFileException {
+        Long base = indexed.floor(start);
+        if (base == null && start > 0) {
             throw new CorruptFileException(
                     oldest.file(),
                     0,
                     "the oldest segment starts at offset %d, but the log at %d".formatted(oldest.baseOffset(), start));
         }
+        return base == null ? 0 : base;
+    }
+
+    /**
+     * Truncates the data that follows the last checkpointed or replayed batch.
+     *
+     * @param segments the log's segments after the replay
+     * @return the number of bytes removed
+     */
+    long complete(LogSegment[] segments) throws IOException {
         return hasTail || !leftovers.isEmpty() ? truncateTail(segments) : 0;
     }
 

@@ -1,5 +1,8 @@
 package io.mq.core.storage;
 
+import io.mq.core.file.NumberedFile;
+import java.util.regex.Pattern;
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,6 +14,7 @@ final class SegmentIndexes {
 
     private static final String OFFSETS_SUFFIX = ".index";
     private static final String TIMES_SUFFIX = ".timeindex";
+    private static final Pattern OFFSETS_NAME = Pattern.compile("[0-9]+" + Pattern.quote(OFFSETS_SUFFIX));
 
     /**
      * The minimum number of bytes between two indexed batches. It is also roughly the most that a lookup has to scan.
@@ -52,6 +56,13 @@ final class SegmentIndexes {
     /** Opens the indexes of a complete segment, which accepts no more appends. */
     static SegmentIndexes sealed(OpenFiles files, Path directory, long segmentBase) {
         return new SegmentIndexes(files, directory, segmentBase, Integer.MAX_VALUE, Long.MAX_VALUE, 0);
+    }
+
+    /** Returns the base offset of a segment if the file is its offset index. */
+    static OptionalLong findBaseOffset(Path file) {
+        return OFFSETS_NAME.matcher(file.getFileName().toString()).matches()
+                ? OptionalLong.of(NumberedFile.numberOf(file))
+                : OptionalLong.empty();
     }
 
     /** Records an appended batch. Adds index entries if the batch is far enough from the last indexed batch. */

@@ -116,10 +116,18 @@ public final class SegmentLog {
      * Truncates all data that neither the checkpoint nor the journal covers. Call this after the journal replay.
      *
      * @return the number of bytes removed
-     * @throws CorruptFileException if the segment that contains the first retained, untiered offset is missing
+     * @throws CorruptFileException if the oldest untiered segment is missing, and its base offset is unknown
      */
     public long completeRecovery() throws IOException {
-        long cutBytes = recovery == null ? 0 : recovery.complete(segments.all(), tier.end());
+        if (recovery == null) {
+            return 0;
+        }
+        LogSegment oldest = segments.all()[0];
+        long untiered = tier.end();
+        if (oldest.baseOffset() > untiered) {
+            damage.addMissing(oldest, untiered > start ? untiered : recovery.baseOfMissing(start, oldest));
+        }
+        long cutBytes = recovery.complete(segments.all());
         recovery = null;
         damage.checkFirstUntiered();
         return cutBytes;

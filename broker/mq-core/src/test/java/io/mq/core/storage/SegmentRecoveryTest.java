@@ -115,13 +115,14 @@ class SegmentRecoveryTest {
     }
 
     @Test
-    void missingOldestSegmentFailsRecoveryUnlessTheLogStartIsPastIt() throws IOException {
+    void missingOldestSegmentOfUnknownBaseFailsRecoveryUnlessTheLogStartIsPastIt() throws IOException {
         LogState checkpoint = fixture.append(40).forced();
-        fixture.disk().delete(segment(0));
+        fixture.log().segments()[0].delete();
         LogFixture found = fixture.reopened(checkpoint);
+        found.log().advanceStart(5);
         assertThat(catchThrowableOfType(
                         CorruptFileException.class, () -> found.log().completeRecovery()))
-                .hasMessageContaining("the oldest segment starts at offset 16, but the log at 0");
+                .hasMessageContaining("the oldest segment starts at offset 16, but the log at 5");
         found.log().advanceStart(16);
         assertThatCode(() -> found.log().completeRecovery()).doesNotThrowAnyException();
     }

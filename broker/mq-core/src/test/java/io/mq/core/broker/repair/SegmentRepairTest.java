@@ -1,5 +1,9 @@
 package io.mq.core.broker.repair;
 
+import io.mq.core.queue.PurgeOptions;
+import io.mq.core.delivery.StartPosition;
+import java.util.OptionalInt;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -109,6 +113,33 @@ class SegmentRepairTest {
         disk.delete(segment(4, 9));
         disk.deleteTree(segment(5, 0).getParent());
         assertRepaired(14);
+    }
+
+    @Test
+    void oldestSegmentsThatAreMissingAtStartupAreRepaired() throws IOException {
+        snapshot();
+        fixture.close();
+        disk.delete(segment(0, 0));
+        disk.delete(segment(0, 3));
+        fixture.start();
+        assertRepaired(2);
+    }
+
+    @Test
+    void trimmedSegmentThatIsMissingAtStartupIsRepaired() throws IOException {
+        snapshot();
+        fixture.broker()
+                .queues()
+                .purges()
+                .trim(TOPIC, OptionalInt.of(0), new StartPosition.AtOffset(4), new PurgeOptions(false, Optional.empty()))
+                .join();
+        fixture.restart();
+        fixture.close();
+        disk.delete(segment(0, 3));
+        fixture.start();
+
+        eventually(() -> assertThat(status().repairedSegments()).isOne());
+        assertThat(fixture.fetch(TOPIC, 0, 4)).hasSize(MESSAGES - 4);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.storage.DamagedSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -92,13 +93,13 @@ class RecoveryTest {
     }
 
     @Test
-    void missingOldestSegmentIsRejected() throws IOException {
+    void missingOldestSegmentAwaitsItsRepair() throws IOException {
         assertThat(segments()).hasSizeGreaterThan(3);
         Path oldest = segments().get(0);
         disk.delete(oldest);
-        StartupException refusal = refusal(disk, store.load());
-        assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);
-        assertThat(refusal).hasMessageContaining("the oldest segment starts at offset");
+        try (ShardDataFixture fixture = ShardDataFixture.open(disk, store)) {
+            assertThat(fixture.log(PARTITION).damage().findSegment(0).map(DamagedSegment::file)).contains(oldest);
+        }
     }
 
     @Test
