@@ -40,11 +40,6 @@ public final class DownloadWaits {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns the tiered segment that contains an offset, if this node has evicted its local copy. */
-    public static Optional<TieredSegment> findEvicted(SegmentLog log, long offset) {
-        return log.tier().find(offset).filter(segment -> !log.tier().isLocal(segment));
-    }
-
     /**
      * Runs a read, and repeats it after each cache miss.
      *

@@ -196,7 +196,7 @@ public final class LagScanner {
 
     private Gap extend(Gap gap, Topic topic, PartitionId partition, SegmentLog log) {
         long offset = gap.toExclusive;
-        if (DownloadWaits.findEvicted(log, offset).isPresent()) {
+        if (log.tier().findEvicted(offset).isPresent()) {
             // Statistics do not justify a download. Without a filter, the group most likely receives the message.
             return endingAt(gap, offset, gap.filter.isAll());
         }

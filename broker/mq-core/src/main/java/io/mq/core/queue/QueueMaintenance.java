@@ -229,7 +229,7 @@ public final class QueueMaintenance {
         return offset < log.end()
                 && !isExpiryHeld(topic)
                 && (topic.config().get(TopicSetting.KEEP_UNSETTLED).orElse(false)
-                        || DownloadWaits.findEvicted(log, offset).isEmpty());
+                        || log.tier().findEvicted(offset).isEmpty());
     }
 
     private CompletableFuture<Boolean> admit(Topic topic, Backlog backlog, RetryPolicy retries) {

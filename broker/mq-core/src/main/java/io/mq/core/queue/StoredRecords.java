@@ -209,7 +209,7 @@ final class StoredRecords {
     /** Returns whether a record is only in the object store. */
     boolean isEvicted(Place place) {
         return state.log(place.log())
-                .flatMap(log -> DownloadWaits.findEvicted(log, place.offset()))
+                .flatMap(log -> log.tier().findEvicted(place.offset()))
                 .isPresent();
     }
 
@@ -258,7 +258,7 @@ final class StoredRecords {
     }
 
     private static Optional<TieredSegment> findLostObject(SegmentLog log, Place place) {
-        return DownloadWaits.findEvicted(log, place.offset()).filter(log.tier()::isLost);
+        return log.tier().findEvicted(place.offset()).filter(log.tier()::isLost);
     }
 
     private static BrokerException notHere() {

@@ -97,7 +97,7 @@ final class PartitionWalk {
 
     /** Returns the segment of the next message, if it must be read through the segment cache. */
     Optional<TieredSegment> evictedSegment() {
-        return rest.size() == 0 ? Optional.empty() : DownloadWaits.findEvicted(log, nextOffset());
+        return rest.size() == 0 ? Optional.empty() : log.tier().findEvicted(nextOffset());
     }
 
     boolean isRankedBySegment() {

@@ -220,9 +220,13 @@ public final class LogTier {
                 .flatMap(cache -> cache.peek(segment, entry -> entry.segment().file()));
     }
 
-    /** Returns whether a segment has a local copy that has not been evicted. */
-    public boolean isLocal(TieredSegment segment) {
-        return !evicted.contains(segment) && findCopy(segment).isPresent();
+    /**
+     * Returns the tiered segment that contains an offset, if reads of that offset need the object now or after the next
+     * checkpoint. A restore can leave a file that begins inside a tiered segment, and reads ignore such a file.
+     */
+    public Optional<TieredSegment> findEvicted(long offset) {
+        return find(offset)
+                .filter(row -> evicted.contains(row) || log.segmentFor(offset).baseOffset() != row.baseOffset());
     }
 
     /** Returns the size of the local copies, including the evicted ones that no checkpoint has deleted yet. */

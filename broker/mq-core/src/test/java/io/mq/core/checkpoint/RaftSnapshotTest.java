@@ -327,7 +327,7 @@ class RaftSnapshotTest {
         }
 
         LogTier tier = receiver.fixture.log(topic.partition(0)).tier();
-        assertThat(rows).filteredOn(row -> !tier.isLocal(row)).containsExactly(rows.get(1));
+        assertThat(rows).filteredOn(row -> tier.findEvicted(row.baseOffset()).isPresent()).containsExactly(rows.get(1));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.mq.core.broker.tier;
 
+import io.mq.core.file.NumberedFile;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
@@ -201,16 +203,32 @@ class ColdQueueReadsTest extends ColdTopicFixture {
                 .orElseThrow();
     }
 
+    private void ackAllButTheLostObject() {
+        while (broker().queues().statistics(GROUP).isEmpty() || count(DeliveryState.DONE) < MESSAGES - 3) {
+            settle(receive(Duration.ofSeconds(30)).join(), Action.ACK);
+        }
+        assertThat(count(DeliveryState.PARKED)).isEqualTo(3);
+    }
+
+    /** A restore leaves such a file where its snapshot lacks the end of a segment. */
+    @Test
+    void queuePassesALostObjectWithAnEmptyFileInItsRange() throws IOException {
+        evict(TOPIC);
+        fixture.close();
+        store.objects.remove(firstObject());
+        disk.create(Path.of("/mq/shards/0/topics/t-1/0", NumberedFile.name(1, ".log"))).close();
+        fixture.start();
+
+        ackAllButTheLostObject();
+    }
+
     @Test
     void queuePassesALostObjectAndDeliversItWhenItIsBack() throws IOException {
         evict(TOPIC);
         String key = firstObject();
         byte[] content = store.objects.remove(key);
 
-        while (broker().queues().statistics(GROUP).isEmpty() || count(DeliveryState.DONE) < MESSAGES - 3) {
-            settle(receive(Duration.ofSeconds(30)).join(), Action.ACK);
-        }
-        assertThat(count(DeliveryState.PARKED)).isEqualTo(3);
+        ackAllButTheLostObject();
         store.objects.put(key, content);
 
         eventually(() -> {

@@ -31,7 +31,7 @@ abstract class ColdTopicFixture {
     static final String TOPIC = "t";
     static final List<Long> OFFSETS = List.of(0L, 1L, 2L, 3L, 4L, 5L, 6L);
 
-    private final SimulatedDisk disk = new SimulatedDisk();
+    final SimulatedDisk disk = new SimulatedDisk();
     private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
     final MemoryObjectStore store = new MemoryObjectStore();
     final BrokerFixture fixture = new BrokerFixture(Path.of("/mq"), disk)
