@@ -168,13 +168,7 @@ public final class SegmentRepairer implements CopySearch {
                     String.join(" and ", attempt.sources()));
         }
         if (!attempt.isDone()) {
-            damaged.unresolved(
-                    "no sound copy was found%s; the search continues. If there is none, stop the node and run 'mq recover --data-dir DIR --dry-run', or trim the partition past these offsets, which also deletes all earlier messages"
-                            .formatted(
-                                    attempt.failures().isEmpty()
-                                            ? ""
-                                            : " (" + String.join("; ", attempt.failures()) + ")"),
-                    attempt.isComplete());
+            damaged.unresolved(describeFailure(attempt), attempt.isComplete());
             return false;
         }
         if (!attempt.sources().isEmpty()) {
@@ -182,5 +176,16 @@ public final class SegmentRepairer implements CopySearch {
         }
         damaged.resolved();
         return true;
+    }
+
+    /** Suggests giving messages up only when every place has answered. */
+    private String describeFailure(RepairAttempt attempt) {
+        String failures = attempt.failures().isEmpty() ? "" : " (" + String.join("; ", attempt.failures()) + ")";
+        // A recovery would take the node out of its cluster.
+        String recover = replicas.isPresent() ? "" : "stop the node and run 'mq recover --data-dir DIR --dry-run', or ";
+        String advice = attempt.isComplete()
+                ? "If there is none, %strim the partition past these offsets, which also deletes all earlier messages".formatted(recover)
+                : "Make the unreachable nodes or the store available, because they may have a copy";
+        return "no sound copy was found%s; the search continues. %s".formatted(failures, advice);
     }
 }

@@ -180,6 +180,7 @@ class SegmentRepairTest {
         store.setReachable(false);
         disk.flipBit(segment(0, 3), BATCH_BITS + 9000);
         awaitProblem("offsets 4 to 4: no sound copy was found (the snapshots: ");
+        assertThat(status().health().problems()).noneMatch(problem -> problem.contains("trim the partition"));
         store.setReachable(true);
         assertRepaired(1);
         assertThat(new String(disk.content(segment(0, 3)), StandardCharsets.ISO_8859_1))
