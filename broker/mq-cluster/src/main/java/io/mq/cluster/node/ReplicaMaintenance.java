@@ -42,7 +42,7 @@ final class ReplicaMaintenance {
     private static final Duration IN_FLIGHT_GRACE = Duration.ofMillis(100);
 
     private static final String LOG_HAS_ENDED =
-            "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy, or start it with an empty data directory";
+            "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy; empty its data directory only if that fails and a majority of the nodes is healthy";
 
     private static final String CATCHING_UP =
             "this node is catching up on messages that were published while it was offline";
@@ -54,6 +54,7 @@ final class ReplicaMaintenance {
     private final Peers peers;
     private final LongSupplier nanoClock;
     private final ApplyStallDetector stall;
+    private final FullDiskRecovery fullDisk;
 
     /** The addresses of all members seen since startup, by peer id. */
     private final Map<String, NodeAddresses> knownAddresses = new HashMap<>();
@@ -94,6 +95,7 @@ final class ReplicaMaintenance {
         this.peers = peers;
         this.nanoClock = nanoClock;
         this.stall = new ApplyStallDetector(nanoClock);
+        this.fullDisk = new FullDiskRecovery(components, nanoClock);
         this.votingNanos = nanoClock.getAsLong();
     }
 
@@ -128,16 +130,17 @@ final class ReplicaMaintenance {
      * @return the shard's status as this replica sees it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
+        if (fullDisk.step()) {
+            isUpToDate = false;
+            return closed(FullDiskRecovery.PROBLEM);
+        }
         // If the replica is stalled, reopen its log only if the log is already closed. Closing it would hang, because
         // that waits until all committed entries are applied.
         if (!isStalled || !components.replica().isOpen()) {
             reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
-            problem = LOG_HAS_ENDED;
-            whyUnfit = Optional.of(problem);
-            clearLeader();
-            return Optional.empty();
+            return closed(LOG_HAS_ENDED);
         }
         ShardStatus status = components.replica().status();
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
@@ -152,6 +155,13 @@ final class ReplicaMaintenance {
             askForSuccessor(self, members, status);
         }
         return Optional.of(status);
+    }
+
+    private Optional<ShardStatus> closed(String why) {
+        problem = why;
+        whyUnfit = Optional.of(why);
+        clearLeader();
+        return Optional.empty();
     }
 
     boolean isFit() {

@@ -77,12 +77,18 @@ final class LogFiles {
     int prepare(Path logs) throws IOException {
         int largest = 0;
         for (Path shard : disk.list(logs)) {
-            Path current = shard.resolve("current");
-            requireVote(current.resolve("raft-meta"));
-            List<Segment> segments = segments(current);
-            for (int i = 0; i < segments.size(); i++) {
-                largest = Math.max(largest, prepare(segments.get(i), i == segments.size() - 1));
-            }
+            largest = Math.max(largest, prepareLog(shard.resolve("current")));
+        }
+        return largest;
+    }
+
+    /** Like {@link #prepare(Path)}, for the directory of one closed log's segment files. */
+    int prepareLog(Path current) throws IOException {
+        requireVote(current);
+        List<Segment> segments = segments(current);
+        int largest = 0;
+        for (int i = 0; i < segments.size(); i++) {
+            largest = Math.max(largest, prepare(segments.get(i), i == segments.size() - 1));
         }
         return largest;
     }
@@ -194,11 +200,11 @@ final class LogFiles {
      * Fails if the file with the Raft term and vote is empty, which happens when Ratis writes it on a full disk. A node
      * that has lost its vote could vote twice in one term.
      */
-    private void requireVote(Path file) throws IOException {
-        if (disk.exists(file) && disk.size(file) == 0) {
+    private void requireVote(Path current) throws IOException {
+        if (VoteFile.isEmpty(disk, current)) {
             throw new DamagedLogException(
                     "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
-                            .formatted(file, ADVICE));
+                            .formatted(current.resolve(VoteFile.NAME), ADVICE));
         }
     }
 

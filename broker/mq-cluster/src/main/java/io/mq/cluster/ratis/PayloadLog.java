@@ -64,7 +64,7 @@ final class PayloadLog {
 
     private long lastNumber;
 
-    /** The first write or fsync failure, or null. Nothing is written after a failure. */
+    /** The first write or fsync failure, or null. Nothing is written after it, unless the disk was only full. */
     private IOException failure;
 
     private record Unwritten(TermIndex entry, ByteString payload, CompletableFuture<Void> fsynced) {}
@@ -145,6 +145,10 @@ final class PayloadLog {
             } else {
                 each.fsynced.completeExceptionally(failure);
             }
+        }
+        if (failure != null && WriteFailures.isOutOfSpace(failure, directory)) {
+            // The next payload overwrites the incomplete one.
+            failure = null;
         }
     }
 

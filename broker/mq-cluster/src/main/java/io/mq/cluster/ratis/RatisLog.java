@@ -207,8 +207,13 @@ final class RatisLog implements RaftLog {
     @Override
     public void close() throws IOException {
         closing();
-        Deadlines.run("closing the Raft log of shard " + shard, RatisNode.CLOSE_TIMEOUT, this::closeDivision);
+        suspend();
         stateMachine.contents().close();
+    }
+
+    /** Closes the log in Ratis, but allows it to be reopened. */
+    void suspend() throws IOException {
+        Deadlines.run("closing the Raft log of shard " + shard, RatisNode.CLOSE_TIMEOUT, this::closeDivision);
     }
 
     /** Marks the log as closing, after which it is never reopened. */

@@ -93,6 +93,9 @@ final class ReplicaStateMachine extends BaseStateMachine
     /** Whether Ratis has closed the log because the other replicas do not consider this replica a voter. */
     private volatile boolean isRejectedAsVoter;
 
+    /** Whether a full disk has refused a write, after which Ratis writes nothing until the log is reopened. */
+    private volatile boolean isOutOfSpace;
+
     /** The failure after which Ratis stopped appending the leader's entries, or null. */
     private final AtomicReference<Throwable> appendFailure = new AtomicReference<>();
 
@@ -247,12 +250,13 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     /** Records that Ratis has reopened the log with this state machine, which was created by {@link #next}. */
     void opened() {
+        context.sent.resume();
         isOpened = true;
     }
 
     @Override
     public boolean isTakingRequests() {
-        return isOpened && !isClosing;
+        return isOpened && !isClosing && !isOutOfSpace;
     }
 
     @Override
@@ -322,6 +326,9 @@ final class ReplicaStateMachine extends BaseStateMachine
                 terms.recordTerm(term, index);
             }
         } catch (IOException e) {
+            if (WriteFailures.isOutOfSpace(e, context.termsFile)) {
+                outOfSpace();
+            }
             throw new UncheckedIOException(e);
         }
     }
@@ -398,7 +405,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             return CompletableFuture.completedFuture(null);
         }
         String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
-        context.sent.suspend();
+        context.sent.suspend("this node is installing a snapshot from another node");
         installation.begin();
         return context.events
                 .fetchSnapshot(leader, context.replica)
@@ -457,7 +464,22 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        context.replica.fail(cause);
+        if (WriteFailures.isOutOfSpace(cause, context.termsFile)) {
+            outOfSpace();
+        } else {
+            context.replica.fail(cause);
+        }
+    }
+
+    /** Rejects requests and proposals until the log is reopened. */
+    void outOfSpace() {
+        isOutOfSpace = true;
+        context.sent.suspend("this node's disk is full");
+        context.events.changed();
+    }
+
+    boolean isOutOfSpace() {
+        return isOutOfSpace && !isClosing;
     }
 
     /**

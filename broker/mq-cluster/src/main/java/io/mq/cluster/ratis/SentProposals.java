@@ -22,7 +22,7 @@ final class SentProposals {
     /** The pending proposals by call id. */
     private final Map<Long, Sent> sent = new ConcurrentHashMap<>();
 
-    /** Whether new proposals are rejected because a snapshot is being fetched. See {@link #suspend}. */
+    /** Whether new proposals are rejected. See {@link #suspend}. */
     private volatile boolean isSuspended;
 
     private record Sent(ProposalMessage proposed, String leader) {}
@@ -47,14 +47,15 @@ final class SentProposals {
      *
      * <p>Called before this node fetches a snapshot. The node skips the entries that the snapshot covers, so a pending
      * proposal among them would never complete. Also, a snapshot can be installed only while no proposal is pending.
+     * Also called when a full disk stops the log, because a pending proposal would block checkpoints.
      */
-    void suspend() {
+    void suspend(String why) {
         isSuspended = true;
         sent.keySet()
                 .forEach(call -> end(
                         call,
                         ProposalOutcome.UNKNOWN,
-                        new IOException("this node is installing a snapshot from another node")));
+                        new IOException(why)));
     }
 
     void resume() {

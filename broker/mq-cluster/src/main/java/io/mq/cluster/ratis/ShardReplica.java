@@ -1,5 +1,9 @@
 package io.mq.cluster.ratis;
 
+import io.mq.core.file.DiskFullException;
+import java.nio.file.Path;
+import io.mq.core.journal.RaftLog;
+import io.mq.core.file.NioDisk;
 import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +47,9 @@ public final class ShardReplica {
     /** The timeout for reopening the Raft log. It covers closing the log and then reading up to 1 GiB of entries. */
     private static final Duration REOPEN_TIMEOUT = RatisNode.CLOSE_TIMEOUT.multipliedBy(2);
 
+    /** Reopening the log and the following election each start a segment, in this shard and perhaps in all others. */
+    private static final long REOPEN_BYTES_MIN = 4L * RaftLog.FILE_BYTES_MAX;
+
     private final RatisNode node;
     private final String shard;
 
@@ -81,12 +88,14 @@ public final class ShardReplica {
 
     /**
      * Returns the reason why the Raft log must be reopened, or empty if there is none. Does not check
-     * {@link #isPromotionPending}.
+     * {@link #isPromotionPending}, and is empty while the log {@linkplain #isOutOfSpace waits for space}.
      */
     public Optional<String> whyToReopen() {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
         Optional<Throwable> appendsEnded = stateMachine.appendFailure();
-        if (stateMachine.isRejectedAsVoter()) {
+        if (stateMachine.isOutOfSpace()) {
+            return Optional.empty();
+        } else if (stateMachine.isRejectedAsVoter()) {
             return Optional.of("other replicas report that this replica is not a voter");
         } else if (appendsEnded.isPresent()) {
             return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
@@ -136,16 +145,57 @@ public final class ShardReplica {
         }
     }
 
+    /** Returns whether a full disk has stopped the Raft log. The replica then rejects requests until {@link #reopen}. */
+    public boolean isOutOfSpace() {
+        return node.log(shard).stateMachine().isOutOfSpace();
+    }
+
+    /** Stops the log if a full disk has emptied the {@link VoteFile}, which Ratis does not report. */
+    public void checkVoteFile() throws IOException {
+        ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
+        if (stateMachine.isTakingRequests() && VoteFile.isEmpty(new NioDisk(), segmentDirectory())) {
+            stateMachine.outOfSpace();
+        }
+    }
+
+    /** Restores the vote of a suspended log, without which the node cannot start. Returns false if there is no space. */
+    public boolean tryRestoreVoteFile() throws IOException {
+        try {
+            VoteFile.restore(division(), segmentDirectory());
+            return true;
+        } catch (DiskFullException e) {
+            return false;
+        }
+    }
+
+    public boolean hasSpaceToReopen() throws IOException {
+        return new NioDisk().usableBytes(segmentDirectory()) >= REOPEN_BYTES_MIN;
+    }
+
+    private Path segmentDirectory() throws IOException {
+        return division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    }
+
+    /** Closes the Raft log until {@link #reopen}, so that this replica neither leads nor starts elections. */
+    public void suspend() throws IOException {
+        node.log(shard).suspend();
+    }
+
     /** Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. */
     public void reopen() throws IOException {
         RaftServer server = node.server();
         RaftGroup group = RaftGroup.valueOf(node.group(shard));
         RatisLog log = node.log(shard);
+        Optional<Path> unverified = isOutOfSpace() ? Optional.of(segmentDirectory()) : Optional.empty();
         log.reopening();
         try {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
                 require(server.groupManagement(GroupManagementRequest.newRemove(
                         node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
+                if (unverified.isPresent()) {
+                    // As after a crash, the last entries may be torn or not fsynced.
+                    new LogFiles(new NioDisk()).prepareLog(unverified.get());
+                }
                 require(server.groupManagement(
                         GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, false)));
             });

@@ -19,6 +19,9 @@ final class FsyncGate implements StateMachine.DataApi {
     /** Guarded by {@code this}. */
     private int waiting;
 
+    /** Guarded by {@code this}. */
+    private String error = "Input/output error";
+
     /** Blocks all later fsyncs. */
     synchronized void shut() {
         isOpen = false;
@@ -39,6 +42,12 @@ final class FsyncGate implements StateMachine.DataApi {
     /** Makes only the next fsync fail. */
     synchronized void failNext() {
         failures = 1;
+    }
+
+    /** Makes the write before the next fsync fail, as on a full disk. */
+    synchronized void refuseNextWrite() {
+        error = "No space left on device";
+        failNext();
     }
 
     synchronized boolean hasFailed() {
@@ -73,7 +82,7 @@ final class FsyncGate implements StateMachine.DataApi {
         }
         if (failures > 0) {
             failures--;
-            return CompletableFuture.failedFuture(new IOException("Input/output error"));
+            return CompletableFuture.failedFuture(new IOException(error));
         }
         return CompletableFuture.completedFuture(null);
     }

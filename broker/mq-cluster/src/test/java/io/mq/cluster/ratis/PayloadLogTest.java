@@ -1,5 +1,7 @@
 package io.mq.cluster.ratis;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.file.SimulatedDisk;
@@ -186,12 +188,13 @@ class PayloadLogTest {
         assertHas(log, 2, 2);
     }
 
-    @Test
-    void nothingIsWrittenAfterFailedFsync() {
+    @ParameterizedTest
+    @ValueSource(strings = {"Input/output error", "No space left on device"})
+    void nothingIsWrittenAfterFailedFsync(String error) {
         append(1, 1);
         disk.setHook((operation, path) -> {
             if (operation == Operation.FORCE) {
-                throw new IOException("Input/output error");
+                throw new IOException(error);
             }
         });
         assertThat(append(entry(2))).isCompletedExceptionally();
@@ -200,8 +203,11 @@ class PayloadLogTest {
     }
 
     @Test
-    void fullDiskFailsTheAppend() {
+    void fullDiskFailsAppendsUntilThereIsSpace() throws IOException {
         disk.setCapacity(PAYLOAD_BYTES / 2);
         assertThat(append(entry(1))).isCompletedExceptionally();
+        disk.setCapacity(Long.MAX_VALUE);
+        append(1, 2);
+        assertHas(open(disk), 1, 2);
     }
 }

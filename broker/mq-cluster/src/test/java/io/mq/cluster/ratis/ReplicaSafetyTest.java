@@ -1,5 +1,10 @@
 package io.mq.cluster.ratis;
 
+import org.apache.ratis.server.storage.RaftStorage;
+import io.mq.core.file.PropertiesFile;
+import io.mq.core.file.NioDisk;
+import java.nio.file.Files;
+import java.util.Properties;
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -281,6 +286,60 @@ class ReplicaSafetyTest {
         group.awaitAgreement("after");
         assertThat(follower.machine().applied()).containsExactly("before", "after");
         assertThat(follower.shard().whyToReopen()).isEmpty();
+    }
+
+    @Test
+    void followerAcknowledgesNothingOnAFullDiskAndResumesWithoutARestart() throws IOException {
+        Replica leader = group.leader();
+        Replica full = quietFollowerOf(leader);
+        Replica slow = group.othersThan(leader).get(1);
+        slow.gate().shut();
+        full.gate().refuseNextWrite();
+        CompletableFuture<Boolean> waiting = leader.journal().submit(command("waiting"));
+        await().atMost(SOON).until(full.shard()::isOutOfSpace);
+        await().during(A_WHILE).atMost(SOON).until(() -> !waiting.isDone());
+        slow.gate().open();
+
+        full.shard().suspend();
+        full.shard().reopen();
+        submit(leader, "after");
+        group.awaitAgreement("after");
+        assertThat(full.machine().applied()).containsExactly("before", "waiting", "after");
+    }
+
+    @Test
+    void leaderIsReplacedOnAFullDiskAndResumesWithoutARestart() throws IOException {
+        Replica full = group.leader();
+        quietFollowerOf(full);
+        full.gate().refuseNextWrite();
+        CompletableFuture<Boolean> unknown = full.journal().submit(command("unknown"));
+        await().atMost(SOON).until(full.shard()::isOutOfSpace);
+        full.shard().suspend();
+        await().atMost(SOON).until(unknown::isCompletedExceptionally);
+
+        submit(group.leaderOf(group.othersThan(full)), "after");
+        full.shard().reopen();
+        group.awaitAgreement("after");
+        assertThat(full.machine().applied()).startsWith("before").endsWith("after").doesNotHaveDuplicates();
+    }
+
+    @Test
+    void voteThatAFullDiskHasErasedIsRestored() throws IOException {
+        Replica full = quietFollowerOf(group.leader());
+        RaftStorage storage = full.division().getRaftStorage();
+        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(VoteFile.NAME);
+        Properties vote = PropertiesFile.read(new NioDisk(), file);
+        Files.write(file, new byte[0]);
+
+        full.shard().checkVoteFile();
+        assertThat(full.shard().isOutOfSpace()).isTrue();
+        full.shard().suspend();
+        assertThat(full.shard().tryRestoreVoteFile()).isTrue();
+        assertThat(PropertiesFile.read(new NioDisk(), file)).isEqualTo(vote);
+
+        full.shard().reopen();
+        submit(group.leader(), "after");
+        group.awaitAgreement("after");
     }
 
     /** Returns an idle follower, after all replicas have applied "before". */

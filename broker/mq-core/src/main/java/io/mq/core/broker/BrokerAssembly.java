@@ -484,6 +484,9 @@ final class BrokerAssembly {
                 if (diskSpace.isFull()) {
                     reserve.awaitingDeletion(shard.state().logs().expiredBytes());
                 }
+                if (shard.data().takeReserveRequest()) {
+                    reserve.raftLogStopped();
+                }
                 if (shard.state().logs().takeTrimmed()) {
                     // Only a checkpoint deletes the trimmed segments.
                     reserve.topicTrimmed();

@@ -37,6 +37,7 @@ public final class ReserveFile {
 
     private int previousTopics;
     private boolean wasTrimmed;
+    private boolean isRaftLogStopped;
 
     public ReserveFile(DataDirectory directory, long freeBytesMin) {
         this.disk = directory.disk();
@@ -77,9 +78,10 @@ public final class ReserveFile {
         if (targetBytes == 0) {
             return false;
         }
-        long keptBytes = topics < previousTopics || wasTrimmed ? 0 : targetBytes / 2;
+        long keptBytes = topics < previousTopics || wasTrimmed ? 0 : targetBytes / (isRaftLogStopped ? 4 : 2);
         previousTopics = topics;
         wasTrimmed = false;
+        isRaftLogStopped = false;
         long usableBytes = disk.usableBytes(file.getParent());
         long size = disk.exists(file) ? disk.size(file) : 0;
         if (usableBytes < targetBytes / 2 && size > keptBytes) {
@@ -102,6 +104,11 @@ public final class ReserveFile {
     /** Lets the next {@link #adjust} release the second half. */
     public void topicTrimmed() {
         wasTrimmed = true;
+    }
+
+    /** Lets the next {@link #adjust} release a third quarter, because no deletion is possible without the Raft log. */
+    public void raftLogStopped() {
+        isRaftLogStopped = true;
     }
 
     /** Releases the second half for retention too, if the checkpoint would free at least as much. */

@@ -59,6 +59,16 @@ class ReserveFileTest {
     }
 
     @Test
+    void stoppedRaftLogLeavesAQuarterForDeletions() throws IOException {
+        for (int i = 0; i < 2; i++) {
+            fillDisk();
+            reserve.raftLogStopped();
+            reserve.adjust(1);
+            assertThat(disk.size(FILE)).isEqualTo(MIB / 2);
+        }
+    }
+
+    @Test
     void trimReleasesTheSecondHalf() throws IOException {
         fillDisk();
         reserve.topicTrimmed();

@@ -61,7 +61,7 @@ public final class SmallDisk implements Closeable {
     public void fill() throws IOException {
         Path filler = at.resolve("filler");
         long piece = at.toFile().getUsableSpace();
-        long filled = 0;
+        long filled = Files.exists(filler) ? Files.size(filler) : 0;
         while (piece >= SMALLEST_PIECE_BYTES) {
             if (Programs.tryRun("fallocate -o %d -l %d %s".formatted(filled, piece, filler))) {
                 filled += piece;

@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.checkpoint.IncomingRaftSnapshot;
@@ -52,6 +53,7 @@ public final class ShardData implements Closeable {
     private final LogStorage storage;
     private final RecoverySummary recovery;
     private final Keyring keyring;
+    private final AtomicBoolean needsReserve = new AtomicBoolean();
 
     /**
      * A shard's dependencies on its environment.
@@ -195,6 +197,16 @@ public final class ShardData implements Closeable {
                         .find(name.log())
                         .ifPresent(log ->
                                 log.damage().report(name.baseOffset(), new CorruptFileException(file, 0, finding))));
+    }
+
+    /** Asks for a part of the reserve file, because the Raft log has no space. Thread-safe. */
+    public void requestReserve() {
+        needsReserve.set(true);
+    }
+
+    /** Returns whether {@link #requestReserve} was called since the last call of this method. */
+    public boolean takeReserveRequest() {
+        return needsReserve.getAndSet(false);
     }
 
     public DamagedSegments damagedSegments() {

@@ -146,23 +146,19 @@ public final class FaultGenerator {
                 () -> cluster.start(victim));
     }
 
-    /**
-     * Returns a fault that fills a node's disk. After a failed write to its Raft log, a node does not recover by itself
-     * and may have forgotten how it voted. The repair therefore restarts the node with an empty data directory, as an
-     * operator must.
-     */
+    /** Fills a node's disk twice, to take the space that the node releases from its reserve. */
     private Fault fullDisk(Node victim, Optional<Node> leader) {
         return fault(
                 FaultKind.FULL_DISK,
                 List.of(victim),
                 leader,
-                () -> victim.disk().fill(),
-                cutMillis(),
                 () -> {
-                    victim.kill();
-                    victim.loseData();
-                    cluster.start(victim);
-                });
+                    victim.disk().fill();
+                    Thread.sleep(1_000);
+                    victim.disk().fill();
+                },
+                cutMillis(),
+                () -> victim.disk().removeFiller());
     }
 
     private Fault cut(Node victim, Optional<Node> leader) {

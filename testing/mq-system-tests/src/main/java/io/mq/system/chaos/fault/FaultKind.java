@@ -19,7 +19,7 @@ public enum FaultKind {
     ROLL("a rolling restart with SIGTERM; each node is ready before the next one stops"),
     LOSE_DATA("kill -9, and restart with an empty data directory"),
     FULL_DISK(
-            "a node's disk is full for a few seconds; the node then restarts without data",
+            "a node's disk is full for a few seconds; the node must resume by itself",
             network -> SmallDisk.isPossible()),
     CUT("a node is isolated from other nodes and from clients for a few seconds", Network::canCut),
     CUT_ONE_WAY("packets from a node to one or all others are dropped; their packets arrive", Network::canCut),
