@@ -161,7 +161,7 @@ public final class IncomingRaftSnapshot {
     }
 
     /**
-     * Verifies and fsyncs all pieces (files) of the snapshot, and the local segments that the installation keeps.
+     * Verifies and fsyncs all pieces (files) of the snapshot. Also fsyncs the local segments that the installation keeps.
      *
      * @return the state contained in the snapshot
      * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again

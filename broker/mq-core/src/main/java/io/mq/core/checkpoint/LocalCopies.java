@@ -9,7 +9,6 @@ import io.mq.core.state.log.Logs;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
-import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.SegmentSalvage;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
@@ -60,8 +59,9 @@ final class LocalCopies {
     }
 
     /**
-     * Fsyncs this node's intact copies of the tiered segments that the sender has evicted, and returns their piece
-     * names. The objects may be corrupt by now, so only an eviction, which reads the object back, may delete them.
+     * Fsyncs this node's copies of the tiered segments that the sender has evicted, and returns their piece names. The
+     * objects may be corrupt by now, so even a short or damaged copy may hold the last sound batches. Only an eviction,
+     * which reads the object back, may delete it.
      */
     static List<String> forceTiered(ShardDirectory directory, StateImage image, List<SnapshotPiece> pieces)
             throws IOException {
@@ -75,7 +75,7 @@ final class LocalCopies {
             }
             Path own = directory.partition(topic, row.partition()).resolve(NumberedFile.name(row.baseOffset(), SUFFIX));
             String name = SegmentName.pieceOf(own);
-            if (!offered.contains(name) && SegmentFile.isIntactThrough(disk, own, row.endOffset() - 1)) {
+            if (!offered.contains(name) && disk.exists(own) && disk.size(own) > 0) {
                 try (DiskFile file = disk.open(own)) {
                     file.force();
                 }

@@ -2,6 +2,7 @@ package io.mq.core.checkpoint;
 
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
@@ -14,9 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks that the segments of a Raft snapshot hold every offset that its state expects. Not thread-safe. */
 final class RaftSnapshotCoverage {
@@ -29,13 +32,11 @@ final class RaftSnapshotCoverage {
 
     private final StateImage image;
     private final Map<PartitionId, List<Span>> spans = new HashMap<>();
+    private final Set<Place> fileStarts = new HashSet<>();
 
     RaftSnapshotCoverage(StateImage image) {
         this.image = image;
         LogGap.allOf(image).forEach(gap -> spansOf(gap.partition()).add(new Span(gap.start(), gap.end(), null)));
-        for (TieredSegment tiered : image.rows(Logs.TIERED).values()) {
-            spansOf(tiered.partition()).add(new Span(tiered.baseOffset(), tiered.endOffset(), null));
-        }
     }
 
     private List<Span> spansOf(PartitionId log) {
@@ -46,11 +47,20 @@ final class RaftSnapshotCoverage {
         SegmentName.parse(
                         file,
                         id -> Optional.ofNullable(image.rows(Catalog.TOPICS).get(id)))
-                .ifPresent(name -> spansOf(name.log()).add(new Span(name.baseOffset(), endOffset, file)));
+                .ifPresent(name -> {
+                    spansOf(name.log()).add(new Span(name.baseOffset(), endOffset, file));
+                    fileStarts.add(new Place(name.log(), name.baseOffset()));
+                });
     }
 
     /** @throws CorruptFileException for the file after which offsets are missing */
     void requireComplete() throws IOException {
+        for (TieredSegment tiered : image.rows(Logs.TIERED).values()) {
+            // A file replaces the receiver's copy, so it must be complete even if its segment is tiered.
+            if (!fileStarts.contains(tiered.place())) {
+                spansOf(tiered.partition()).add(new Span(tiered.baseOffset(), tiered.endOffset(), null));
+            }
+        }
         for (Map.Entry<PartitionId, LogState> log : image.rows(Logs.LOGS).entrySet()) {
             // A recovery does not declare the gaps that it leaves in side logs.
             if (!log.getKey().isSide()) {

@@ -4,7 +4,6 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NumberedFile;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,16 +51,5 @@ public record SegmentFile(Path file, long bytes) {
         LogCursor next = new LogCursor(NumberedFile.numberOf(file));
         LogInspection.verify(disk, file, next);
         return next.nextOffset();
-    }
-
-    /** Returns whether a segment file exists and is intact up to and including an offset. */
-    public static boolean isIntactThrough(Disk disk, Path file, long offset) throws IOException {
-        LogCursor next = new LogCursor(NumberedFile.numberOf(file));
-        try {
-            LogInspection.verify(disk, file, next);
-        } catch (CorruptFileException | NoSuchFileException e) {
-            // The damage may come after the offset.
-        }
-        return next.nextOffset() > offset;
     }
 }

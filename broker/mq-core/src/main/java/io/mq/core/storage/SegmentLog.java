@@ -460,7 +460,7 @@ public final class SegmentLog {
         for (TieredSegment tiered : tier.segments()) {
             if (tiered.maxTimeMillis() < timeMillis) {
                 olderBefore = tiered.endOffset();
-            } else if (segments.segmentFor(tiered.baseOffset()).baseOffset() == tiered.baseOffset()) {
+            } else if (hasWholeCopy(tiered)) {
                 // A skipped segment's latest time is only a bound, and the next local file may be far ahead.
                 limit = Math.min(limit, tiered.endOffset());
                 break;
@@ -486,6 +486,13 @@ public final class SegmentLog {
             }
         }
         return limit;
+    }
+
+    /** The installation of a Raft snapshot can leave a copy that lacks the segment's later batches. */
+    private boolean hasWholeCopy(TieredSegment tiered) {
+        LogSegment local = segments.segmentFor(tiered.baseOffset());
+        return local.baseOffset() == tiered.baseOffset()
+                && (tiered.isSkipped() || tier.isLost(tiered) || local.size() >= tiered.bytes());
     }
 
     /**

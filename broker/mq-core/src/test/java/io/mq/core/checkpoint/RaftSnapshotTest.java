@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.RaftJournalSource;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.FeatureLevels;
@@ -32,6 +33,7 @@ import io.mq.core.storage.LogTier;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -317,17 +319,35 @@ class RaftSnapshotTest {
     }
 
     @Test
-    void receiverKeepsItsIntactCopiesOfTieredSegments() throws IOException {
+    void receiverKeepsEvenDamagedCopiesOfTieredSegments() throws IOException {
         List<TieredSegment> rows = evictOnSender();
         Path truncated = receiver.segments().get(1);
         receiver.disk.setContent(truncated, Arrays.copyOf(receiver.disk.content(truncated), 500));
+        receiver.disk.flipBit(receiver.segments().get(0), 8 * 200);
 
         try (OutgoingSnapshot snapshot = open()) {
             receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
         }
 
         LogTier tier = receiver.fixture.log(topic.partition(0)).tier();
-        assertThat(rows).filteredOn(row -> tier.findEvicted(row.baseOffset()).isPresent()).containsExactly(rows.get(1));
+        assertThat(rows).allMatch(row -> tier.findEvicted(row.baseOffset()).isEmpty());
+        assertThat(tier.evictable()).containsExactlyElementsOf(rows);
+    }
+
+    @Test
+    void shortCopyOfATieredSegmentDoesNotReplaceTheReceivers() throws IOException {
+        Path first = sender.segments().get(0);
+        byte[] whole = sender.disk.content(first);
+        TieredSegment row = evictOnSender().get(0);
+        int batchBytes = RecordBatch.frameSize(ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN), 0);
+        sender.disk.replace(first, Arrays.copyOf(whole, batchBytes));
+
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot fetched = RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
+            assertThatIOException()
+                    .isThrownBy(() -> receiver.install(fetched))
+                    .withMessageContaining("the sender lacks offsets 1 to " + (row.endOffset() - 1));
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -237,6 +238,20 @@ class ColdReadsTest {
         assertThat(log.sizeInBytes()).isEqualTo(RECORDS * 128L);
         assertThat(log.tier().pending()).isEmpty();
         assertThat(log.tier().evictable().findFirst()).contains(second);
+    }
+
+    @Test
+    void seekIgnoresAShortLocalCopy() throws Exception {
+        byte[] second = objects.get(log.tier().find(PER_SEGMENT).orElseThrow());
+        fixture.disk().replace(LogSegment.logFile(LogFixture.DIRECTORY, PER_SEGMENT), Arrays.copyOf(second, 128));
+        fixture = fixture.reopened(fixture.forced());
+        log = fixture.log();
+        objects.keySet().forEach(log.tier()::add);
+        useCache(4, 0);
+
+        assertThatThrownBy(() -> log.offsetAtTime(TIME + 21)).isInstanceOf(SegmentNotCachedException.class);
+        tick(1);
+        assertThat(log.offsetAtTime(TIME + 21)).isEqualTo(21);
     }
 
     @Test

@@ -207,6 +207,15 @@ public final class ModelTopic {
      */
     public void lostState(boolean mayHaveMoved) {
         rollBackState(0);
+        for (int partition = 0; partition < logs.size(); partition++) {
+            // Without the checkpoint, nothing may show that a partition had the destroyed messages at its end.
+            List<ModelMessage> destroyed = log(partition).descendingMap().values().stream()
+                    .takeWhile(ModelMessage::mayBeDestroyed)
+                    .toList();
+            if (!destroyed.isEmpty()) {
+                lostEnd(partition, destroyed.get(destroyed.size() - 1).offset);
+            }
+        }
         for (ModelMessage message : messages.values()) {
             if (message.offset == ModelMessage.NO_OFFSET) {
                 message.presence = Presence.UNKNOWN;
