@@ -163,15 +163,28 @@ public final class StoreWriters {
 
     /** Returns the markers' names, and notes whether they show a conflict. */
     Set<String> readMarkers() throws IOException {
-        String prefix = prefix();
         boolean isMarkerExpected = hasSeenEpochMarker;
-        Set<String> names = new HashSet<>();
-        store.list(prefix, (key, bytes) -> names.add(key.substring(prefix.length())));
+        Set<String> names = listMarkers();
+        if (isMarkerExpected && epochs(names).findAny().isEmpty()) {
+            // A listing is not atomic, so it can miss both the leader's new marker and the one that it replaces.
+            names = listMarkers();
+        }
         isConflictMarked = names.contains(CONFLICT);
         hasSeenEpochMarker = epochs(names).findAny().isPresent();
         if (isMarkerExpected && !hasSeenEpochMarker) {
             replacements.incrementAndGet();
         }
+        return names;
+    }
+
+    private Set<String> listMarkers() throws IOException {
+        History history = history();
+        if (history.id() == 0) {
+            throw new ObjectStoreException("this node does not know its history id yet; retry when it has caught up");
+        }
+        String prefix = prefix(history);
+        Set<String> names = new HashSet<>();
+        store.list(prefix, (key, bytes) -> names.add(key.substring(prefix.length())));
         return names;
     }
 
@@ -185,7 +198,11 @@ public final class StoreWriters {
     }
 
     private String prefix() {
-        return "writers/" + history() + "/";
+        return prefix(history());
+    }
+
+    private static String prefix(History history) {
+        return "writers/" + history + "/";
     }
 
     private History history() {

@@ -101,7 +101,7 @@ public final class TierRepair {
             attempted.clear();
         }
         try {
-            repair(suspects.stream().filter(attempted::add).toList(), progress);
+            repair(stillNeeded(suspects.stream().filter(attempted::add).toList()), progress);
         } finally {
             if (isRetry) {
                 long doubled = Math.max(RETRY_DELAY_MIN.toNanos(), 2 * retryDelayNanos);
@@ -109,6 +109,16 @@ public final class TierRepair {
                 retryNanos = platform.nanoClock().getAsLong() + retryDelayNanos;
             }
         }
+    }
+
+    /** Catches up first, because a lagging replica would upload the objects that the leader has deleted. */
+    private List<TieredSegment> stillNeeded(List<TieredSegment> segments) {
+        if (!segments.isEmpty()) {
+            shards.caughtUp().join();
+        }
+        return segments.stream()
+                .filter(segment -> audit.findTier(segment).isPresent())
+                .toList();
     }
 
     /** @param thread the thread that calls {@link #repairDue} */

@@ -171,6 +171,8 @@ public final class Tiering implements Closeable, CopySearch {
                 && parts.store.hasHistory()
                 && (sum(shards.all(), LogTier::count) > 0
                         || parts.checked.writers.conflict().isPresent())) {
+            // An outdated state lists objects that the leader has deleted, which would look like the wrong store.
+            shards.caughtUp().join();
             parts.checked.audit.checkListing();
             nextCheckNanos = now + config.checkInterval.toNanos();
         }

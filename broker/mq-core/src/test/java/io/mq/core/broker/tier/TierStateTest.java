@@ -13,15 +13,18 @@ import io.mq.core.command.Command;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
+import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.state.log.Logs;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,5 +149,36 @@ class TierStateTest {
         shard.data().checkpoint();
         assertThat(isDead(2, 0)).as("topic deleted").isTrue();
         assertThat(store.load().rows(Logs.TIERED)).isEmpty();
+    }
+
+    private StoreWriters markedWriters(MemoryObjectStore objects) throws IOException {
+        StoreWriters writers = new StoreWriters(objects, shards);
+        writers.mark(submit(new BeginStoreEpochCommand(7)));
+        return writers;
+    }
+
+    @Test
+    void listingThatMissesTheLeadersChangeOfMarkerShowsNoReplacedStore() throws IOException {
+        MemoryObjectStore objects = new MemoryObjectStore();
+        StoreWriters writers = markedWriters(objects);
+        String marker = objects.objects.pollFirstEntry().getKey();
+        AtomicInteger listings = new AtomicInteger();
+        objects.hook = (method, key) -> {
+            if (listings.incrementAndGet() > 1) {
+                objects.objects.put(marker, new byte[0]);
+            }
+        };
+
+        assertThat(writers.hasLeaderMarker()).isTrue();
+        assertThat(writers.replacements()).isZero();
+    }
+
+    @Test
+    void emptyStateDuringAnInstallationShowsNoReplacedStore() throws IOException {
+        StoreWriters writers = markedWriters(new MemoryObjectStore());
+        shard.data().state().discard();
+
+        assertThatThrownBy(writers::readMarkers).hasMessageContaining("history id");
+        assertThat(writers.replacements()).isZero();
     }
 }
