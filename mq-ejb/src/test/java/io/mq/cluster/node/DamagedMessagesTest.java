@@ -101,6 +101,26 @@ class DamagedMessagesTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void searchIsIncompleteWhileTheNodeDoesNotKnowTheReplicas() throws IOException {
+        LocalCluster.storeOnStandaloneNode(directory.resolve("n1"), List.of("sound", "damaged"));
+        try (LocalCluster cluster = LocalCluster.of("n1")) {
+            cluster.start("n1", directory.resolve("n1"));
+            await().atMost(SOON).until(cluster.node("n1").clusterNode()::isMember);
+            cluster.stop("n1");
+            flipLastByteOf(segment(directory.resolve("n1")));
+            // Ratis then lacks the shard's group for good, and not just while it reopens the log.
+            new NioDisk().deleteTree(file(directory, ".*/current").getParent());
+            cluster.start("n1", directory.resolve("n1"));
+
+            awaitProblem(cluster, "n1", "no sound copy");
+
+            assertThat(cluster.node("n1").broker().status().hasRepairableDamage())
+                    .isTrue();
+        }
+    }
+
     private static void awaitOffer(LocalCluster cluster, List<DamagedOffsets> ranges) {
         NodeRequest open =
                 new NodeRequest.OpenSnapshot(cluster.describe().shards().get(0).name());

@@ -76,14 +76,19 @@ sealed interface NodeRequest {
         }
     }
 
-    /** Releases an open snapshot. The response is empty. */
-    record CloseSnapshot(String shard, long snapshot) implements NodeRequest {
+    /**
+     * Releases an open snapshot. The response is empty.
+     *
+     * @param hasFailed whether the snapshot was not installed. Versions before 0.5.0 neither send nor read it.
+     */
+    record CloseSnapshot(String shard, long snapshot, boolean hasFailed) implements NodeRequest {
 
         @Override
         public void writeTo(DataOutput out) throws IOException {
             out.writeByte(6);
             out.writeUTF(shard);
             out.writeLong(snapshot);
+            out.writeBoolean(hasFailed);
         }
     }
 
@@ -224,7 +229,7 @@ sealed interface NodeRequest {
 
     /** @throws IOException if this version does not know the request type */
     static NodeRequest decode(byte[] bytes) throws IOException {
-        DataInput in = input(bytes);
+        DataInputStream in = input(bytes);
         int kind = in.readByte();
         return switch (kind) {
             case 1 -> new AskState();
@@ -232,7 +237,7 @@ sealed interface NodeRequest {
             case 3 -> new StartElection(in.readUTF(), in.readUTF());
             case 4 -> new OpenSnapshot(in.readUTF());
             case 5 -> new ReadSnapshot(in.readUTF(), in.readLong(), in.readInt(), in.readLong(), in.readInt());
-            case 6 -> new CloseSnapshot(in.readUTF(), in.readLong());
+            case 6 -> new CloseSnapshot(in.readUTF(), in.readLong(), in.available() > 0 && in.readBoolean());
             case 7 -> new SetDraining(in.readBoolean());
             case 8 -> new HandOver(in.readUTF(), in.readUTF());
             case 9 -> new Remove(in.readUTF(), in.readUTF());

@@ -77,7 +77,7 @@ final class NodeRequestHandler {
         } else if (request instanceof NodeRequest.ReadSegment read) {
             return ReplicaSegments.answer(components(read.shard()), read);
         } else if (request instanceof NodeRequest.CloseSnapshot close) {
-            components(close.shard()).snapshotServer().release(close.snapshot());
+            components(close.shard()).snapshotServer().release(close);
         } else if (request instanceof NodeRequest.Join join) {
             add(join);
         } else if (request instanceof NodeRequest.StartElection election) {

@@ -131,14 +131,16 @@ final class RaftSnapshotFetcher {
                 RaftSnapshotOffer.decode(ask(nodeId, new NodeRequest.OpenSnapshot(shard), OPEN_TIMEOUT));
         long bytes = offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum();
         LOG.log(Level.INFO, "Fetching a snapshot of {0} bytes from node {1}", bytes, nodeId);
+        boolean hasFailed = true;
         try {
             LogPosition position = install(nodeId, offer, replica);
+            hasFailed = false;
             offer.damaged().keySet().forEach(piece -> data.reportDamage(piece, "it was damaged on node " + nodeId));
             LOG.log(Level.INFO, "Installed the snapshot from node {0}; catching up on the Raft log", nodeId);
             return position;
         } finally {
-            var unused = peers.get()
-                    .ask(nodeId, new NodeRequest.CloseSnapshot(shard, offer.snapshot()).encoded(), READ_TIMEOUT);
+            NodeRequest close = new NodeRequest.CloseSnapshot(shard, offer.snapshot(), hasFailed);
+            var unused = peers.get().ask(nodeId, close.encoded(), READ_TIMEOUT);
         }
     }
 

@@ -121,10 +121,15 @@ final class RaftSnapshotServer implements Closeable {
         return bytesSent.get();
     }
 
-    /** Marks a snapshot as released. It is deleted after {@link #RELEASE_DELAY}. */
-    void release(long number) {
-        ServedSnapshot found = served.get(number);
-        if (found != null) {
+    /**
+     * Has a snapshot deleted after {@link #RELEASE_DELAY}, or deletes it at once if the fetch has failed. The retries
+     * would otherwise always keep a snapshot open, so that this node could never delete a file.
+     */
+    void release(NodeRequest.CloseSnapshot request) {
+        ServedSnapshot found = served.get(request.snapshot());
+        if (request.hasFailed()) {
+            delete(request.snapshot());
+        } else if (found != null) {
             found.usedNanos = nanoClock.getAsLong();
             found.isReleased = true;
         }

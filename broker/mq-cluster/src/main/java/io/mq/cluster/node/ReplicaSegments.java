@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -40,9 +41,13 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
         }
         byte[] bytes = new byte[RESPONSE_BYTES_MAX];
         ByteBuffer target = ByteBuffer.wrap(bytes);
+        // An installation empties the state for a while, but keeps files that may be the last copies.
+        boolean isInstalling = shard.fetcher().isFetching();
         Optional<SegmentLog> log = shard.data().state().logs().find(request.log());
         if (log.isPresent()) {
             log.get().damage().readSegment(request.baseOffset(), request.position(), target);
+        } else if (isInstalling) {
+            throw new IOException("it is installing a Raft snapshot");
         }
         return Arrays.copyOf(bytes, target.position());
     }
@@ -50,10 +55,12 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
     @Override
     public List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) throws IOException {
         ShardReplica replica = shards.get(shard).replica();
-        if (!replica.exists()) {
-            return List.of();
+        // While Ratis reopens a log, it first has no such group, and then a group without members.
+        Set<String> members = replica.exists() ? replica.status().replicas() : Set.of();
+        if (members.isEmpty()) {
+            throw new IOException("this node does not know the shard's replicas yet");
         }
-        return replica.status().replicas().stream()
+        return members.stream()
                 .filter(peerId -> !peerId.equals(ownPeerId))
                 .map(peerId -> new SegmentCopy(
                         "node '%s'".formatted(ClusterIdentity.nodeOf(peerId)),
