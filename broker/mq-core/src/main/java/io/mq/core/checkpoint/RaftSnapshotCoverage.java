@@ -1,5 +1,7 @@
 package io.mq.core.checkpoint;
 
+import java.util.TreeSet;
+import java.util.NavigableSet;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -32,7 +34,7 @@ final class RaftSnapshotCoverage {
 
     private final StateImage image;
     private final Map<PartitionId, List<Span>> spans = new HashMap<>();
-    private final Set<Place> fileStarts = new HashSet<>();
+    private final NavigableSet<Place> fileStarts = new TreeSet<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
     RaftSnapshotCoverage(StateImage image) {
         this.image = image;
@@ -57,7 +59,9 @@ final class RaftSnapshotCoverage {
     void requireComplete() throws IOException {
         for (TieredSegment tiered : image.rows(Logs.TIERED).values()) {
             // A file replaces the receiver's copy, so it must be complete even if its segment is tiered.
-            if (!fileStarts.contains(tiered.place())) {
+            // The exception is a restored copy that is split at its gaps, because the sender cannot repair it.
+            Place lastFile = fileStarts.lower(new Place(tiered.partition(), tiered.endOffset()));
+            if (!tiered.place().equals(lastFile)) {
                 spansOf(tiered.partition()).add(new Span(tiered.baseOffset(), tiered.endOffset(), null));
             }
         }

@@ -1,5 +1,6 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.file.NumberedFile;
 import static io.mq.core.broker.shard.ShardDataFixture.NOW;
 import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.payloads;
@@ -334,13 +335,31 @@ class RaftSnapshotTest {
         assertThat(tier.evictable()).containsExactlyElementsOf(rows);
     }
 
-    @Test
-    void shortCopyOfATieredSegmentDoesNotReplaceTheReceivers() throws IOException {
+    /** Leaves the sender with only the first batch of its first tiered segment. */
+    private TieredSegment keepShortCopyOnSender() throws IOException {
         Path first = sender.segments().get(0);
         byte[] whole = sender.disk.content(first);
         TieredSegment row = evictOnSender().get(0);
         int batchBytes = RecordBatch.frameSize(ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN), 0);
         sender.disk.replace(first, Arrays.copyOf(whole, batchBytes));
+        return row;
+    }
+
+    @Test
+    void restoredPartOfALostObjectIsInstalled() throws IOException {
+        Path first = sender.segments().get(0);
+        TieredSegment row = keepShortCopyOnSender();
+        sender.disk.replace(first.resolveSibling(NumberedFile.name(1, ".log")), new byte[0]);
+
+        try (OutgoingSnapshot snapshot = open()) {
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        assertThat(receiver.fixture.log(row.partition()).tier().findEvicted(0)).isEmpty();
+    }
+
+    @Test
+    void shortCopyOfATieredSegmentDoesNotReplaceTheReceivers() throws IOException {
+        TieredSegment row = keepShortCopyOnSender();
 
         try (OutgoingSnapshot snapshot = open()) {
             IncomingRaftSnapshot fetched = RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);

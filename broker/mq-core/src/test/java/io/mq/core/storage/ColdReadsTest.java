@@ -255,9 +255,10 @@ class ColdReadsTest {
     }
 
     @Test
-    void missingSegmentThatIsNotTieredFailsTheRecovery() throws Exception {
+    void missingSegmentThatIsNotTieredAwaitsItsRepair() throws Exception {
         SegmentLog reopened = fixture.reopened(fixture.forced()).log();
         objects.keySet().stream().limit(SEGMENTS - 1).forEach(reopened.tier()::add);
-        assertThatThrownBy(reopened::completeRecovery).isInstanceOf(CorruptFileException.class);
+        reopened.completeRecovery();
+        assertThat(reopened.damage().awaitsRepair(reopened.tier().end())).isTrue();
     }
 }
