@@ -1,5 +1,6 @@
 package io.mq.bench.neighbours;
 
+import io.mq.bench.compare.Rounds;
 import io.mq.bench.latency.Latencies;
 import io.mq.bench.latency.PacedTraffic;
 import io.mq.bench.option.WholeNumber;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -85,17 +87,26 @@ public final class NeighboursCommand implements Callable<Integer> {
         try (Target target = server.open();
                 PacedTraffic traffic = new PacedTraffic(target.endpoint(), TOPIC, rate, BYTES)) {
             traffic.warmUp(Duration.ofSeconds(warmUpSeconds));
-            for (int round = 1; round <= rounds; round++) {
-                System.err.printf("round %d of %d%n", round, rounds);
-                add(Effect.ALONE, 0, measure(traffic));
-                for (Neighbour neighbour : only) {
-                    measureWith(neighbour, target.endpoint(), traffic);
+            Rounds.inOrder(rounds, sides()).run((round, neighbour) -> {
+                if (neighbour.isEmpty()) {
+                    System.err.printf("round %d of %d%n", round, rounds);
+                    add(Effect.ALONE, 0, measure(traffic));
+                } else {
+                    measureWith(neighbour.get(), target.endpoint(), traffic);
                 }
-            }
+            });
         }
         List<Effect> all = new ArrayList<>(effects.values());
         System.out.print(isJsonWanted ? EffectTable.json(all) : EffectTable.text(all));
         return 0;
+    }
+
+    /** Returns the sides of a round. The first is the baseline, which has no neighbour. */
+    private List<Optional<Neighbour>> sides() {
+        List<Optional<Neighbour>> sides = new ArrayList<>();
+        sides.add(Optional.empty());
+        only.forEach(neighbour -> sides.add(Optional.of(neighbour)));
+        return sides;
     }
 
     private void measureWith(Neighbour neighbour, Endpoint server, PacedTraffic traffic) throws IOException {
