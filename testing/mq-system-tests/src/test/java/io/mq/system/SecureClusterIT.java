@@ -16,6 +16,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.chaos.workload.Pace;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerProcess;
@@ -27,6 +28,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +53,9 @@ import org.junit.jupiter.api.io.TempDir;
 class SecureClusterIT {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";
+
+    /** Without a limit, the producers would occupy every core while the test waits for six certificate reloads. */
+    private static final Pace LOAD = new Pace(1, Duration.ofMillis(50));
 
     private final List<ServerProcess> nodes = new ArrayList<>();
 
@@ -244,6 +249,7 @@ class SecureClusterIT {
         String command =
                 "openssl s_client -alpn h2 -connect %s -servername %s".formatted(node.grpcAddress(), askedName);
         await().atMost(SOON)
+                .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(
                                 ProgramRun.in(files.directory(), command).output())
                         .contains("subject=CN = " + subject));
@@ -260,6 +266,7 @@ class SecureClusterIT {
             long published = 0;
             while (!isOver.get()) {
                 assertThat(client.calls().publish(message).getOffset()).isEqualTo(published++);
+                LOAD.await(published);
             }
             return published;
         }

@@ -27,8 +27,10 @@ final class CommandPromises {
     private static final String CLI = "mq ";
     private static final String CLI_JAR = "../../clients/mq-cli/target/mq-cli.jar";
 
-    /** Help does not depend on the data, so the checks of all releases share one run of each help command. */
-    private static final Map<String, List<String>> HELP = new ConcurrentHashMap<>();
+    /** Matches the commands whose result does not depend on the data. The checks of all releases share one run of each. */
+    private static final Pattern WITHOUT_DATA = Pattern.compile("--(help|version|no-such-option)$");
+
+    private static final Map<String, List<String>> SHARED_RESULTS = new ConcurrentHashMap<>();
 
     private CommandPromises() {}
 
@@ -53,11 +55,11 @@ final class CommandPromises {
                 promises.add(command, lines(0, cliHelp.get().apply(arguments)));
                 continue;
             }
-            List<String> lines = HELP.containsKey(command)
-                    ? HELP.get(command)
+            List<String> lines = SHARED_RESULTS.containsKey(command)
+                    ? SHARED_RESULTS.get(command)
                     : run(program.withArguments(arguments.replace("URL", url).split(" ")));
-            if (command.endsWith("--help")) {
-                HELP.put(command, lines);
+            if (WITHOUT_DATA.matcher(command).find()) {
+                SHARED_RESULTS.put(command, lines);
             }
             promises.add(command, lines);
         }
