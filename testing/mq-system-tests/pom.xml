@@ -140,6 +140,19 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- The gRPC server of InProcessNode. The other dependencies already bring its libraries. -->
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-grpc</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Selenium drives the installed Chromium, and axe-core checks the accessibility of the console's pages. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

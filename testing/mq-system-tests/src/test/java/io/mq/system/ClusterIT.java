@@ -15,7 +15,6 @@ import io.mq.proto.SubscribeRequest;
 import io.mq.system.console.ClusterConsoleChecks;
 import io.mq.system.jms.JmsFailoverChecks;
 import io.mq.testkit.process.ServerOptions;
-import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ class ClusterIT extends ConsumersContract {
 
     @Override
     Servers start(Path directory) throws IOException {
-        try (ServerProcess single = ServerProcess.start(ServerOptions.in(directory.resolve("n0")));
+        try (InProcessNode single = InProcessNode.start(ServerOptions.in(directory.resolve("n0")));
                 TestClient client = new TestClient(single.grpcAddress())) {
             client.createTopic("orders", 1);
             assertThat(client.publish("orders", "before").getDurability()).isEqualTo(Durability.FSYNCED);

@@ -77,9 +77,13 @@ class DiskFullIT {
                 .with("mq.checkpoint.interval", "500ms");
     }
 
+    private InProcessNode startInProcess(String freeBytesMin) throws IOException {
+        return InProcessNode.start(disk.resolve("data"), options(freeBytesMin).settings());
+    }
+
     @Test
     void lowDiskSpaceBlocksOnlyPublishingUntilRetentionFreesSpace() throws Exception {
-        try (ServerProcess server = ServerProcess.start(options("40MiB"));
+        try (InProcessNode server = startInProcess("40MiB");
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
             TestQueue workers = new TestQueue(() -> client, "t", "workers");
@@ -121,7 +125,7 @@ class DiskFullIT {
 
     @Test
     void deletingATopicFreesADiskThatAnotherProgramHasFilled() throws Exception {
-        try (ServerProcess server = ServerProcess.start(options("48MiB"));
+        try (InProcessNode server = startInProcess("48MiB");
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
             client.createTopic("other", 1);

@@ -226,13 +226,12 @@ class EncryptionIT {
         content[content.length - 20] ^= 1;
         Files.write(segment, content);
 
-        try (ServerProcess server = ServerProcess.start(options);
-                TestClient client = new TestClient(server.grpcAddress());
-                RestClient rest = new RestClient(server.httpUrl())) {
+        try (InProcessNode node = InProcessNode.start(options);
+                TestClient client = new TestClient(node.grpcAddress())) {
             assertThatExceptionOfType(StatusRuntimeException.class)
                     .isThrownBy(() -> read(client, count))
                     .satisfies(e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.DATA_LOSS));
-            assertThat(rest.get("/metrics").body()).contains("mq_damages 1");
+            assertThat(node.metrics()).contains("mq_damages 1");
         }
     }
 

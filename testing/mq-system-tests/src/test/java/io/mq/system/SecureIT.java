@@ -2,7 +2,6 @@ package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ChannelCredentials;
@@ -143,16 +142,11 @@ class SecureIT {
         }
     }
 
-    /** Stores a message, and checks that a directory cannot be secured while a node uses it. */
     private static void useWithoutSecurity(ServerOptions options) throws IOException {
-        try (ServerProcess open = ServerProcess.start(options);
+        try (InProcessNode open = InProcessNode.start(options);
                 TestClient client = new TestClient(open.grpcAddress())) {
             client.createTopic("orders", 1);
             client.publish("orders", "from before");
-
-            assertThatThrownBy(() -> SecuredDirectory.secure(options))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("is in use by another mq process");
         }
     }
 

@@ -1,7 +1,9 @@
 package io.mq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -120,6 +122,9 @@ class StartIT {
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("damaged", 1);
             assertSecondServerIsRefused();
+            assertThatThrownBy(() -> SecuredDirectory.secure(options))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("is in use by another mq process");
             for (int i = 0; i < 10; i++) {
                 assertThat(client.publish("damaged", "message " + i).getOffset())
                         .isEqualTo(i);

@@ -3,6 +3,8 @@ package io.mq.system;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mq.proto.AdminServiceGrpc;
+import io.mq.proto.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
@@ -33,6 +35,10 @@ final class TestClient implements Closeable {
 
     MessageQueueServiceBlockingStub calls() {
         return MessageQueueServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    AdminServiceBlockingStub admin() {
+        return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
     MessageQueueServiceStub async() {

@@ -3,9 +3,11 @@ package io.mq.system;
 import static io.mq.system.ClusterServers.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
+import io.mq.proto.ListUsersRequest;
+import io.mq.proto.ListUsersResponse;
 import io.mq.proto.QueueFigures;
 import io.mq.proto.Settlement.Action;
+import io.mq.proto.User;
 import io.mq.system.released.DataArchive;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -39,14 +41,11 @@ class UnstartableDataIT {
      */
     @Test
     void userWithManyRolesIsKept() throws Exception {
-        try (ServerProcess server = ServerProcess.start(unpack("many-roles.zip"));
-                RestClient rest = new RestClient(server.httpUrl());
-                TestClient client = new TestClient(server.grpcAddress())) {
-            String users = rest.get("/api/v1/access/users").body();
-            assertThat(JsonParser.parseString(users).getAsJsonObject().getAsJsonArray("users"))
-                    .extracting(user ->
-                            user.getAsJsonObject().getAsJsonArray("roles").size())
-                    .containsExactly(900);
+        try (InProcessNode node = InProcessNode.start(unpack("many-roles.zip"));
+                TestClient client = new TestClient(node.grpcAddress())) {
+            ListUsersResponse users = client.admin().listUsers(ListUsersRequest.getDefaultInstance());
+
+            assertThat(users.getUsersList()).extracting(User::getRolesCount).containsExactly(900);
             assertThat(new TestQueue(() -> client, "t", "w").receive(1))
                     .extracting(message -> message.getPayload().toStringUtf8())
                     .containsExactly("precious");

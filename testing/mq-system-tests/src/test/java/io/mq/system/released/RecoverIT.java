@@ -2,6 +2,7 @@ package io.mq.system.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.system.InProcessNode;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Recovers or restores a released version's cluster with the server jar, and starts a real node on the result. */
+/** Recovers or restores a released version's cluster with the server jar, and starts a node on the result. */
 class RecoverIT {
 
     @TempDir
@@ -70,8 +71,8 @@ class RecoverIT {
         words.addAll(List.of("--data-dir", options.dataDirectory().toString()));
         run(options.offline(words).command(), 0);
 
-        try (ServerProcess server = ServerProcess.start(options)) {
-            StoreAndMessagingChecks.assertUsable(server, 0);
+        try (InProcessNode node = InProcessNode.start(options)) {
+            StoreAndMessagingChecks.assertUsable(node.grpcAddress(), 0);
         }
     }
 }

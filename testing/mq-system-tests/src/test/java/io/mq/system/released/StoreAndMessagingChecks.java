@@ -29,13 +29,13 @@ public final class StoreAndMessagingChecks {
 
     /** Uses the first set of data at the release's feature level, and the second after the upgrade. */
     public static void assertUsableAcrossTheUpgrade(ServerProcess server, int releasedLevel) throws Exception {
-        assertUsable(server, 0);
+        assertUsable(server.grpcAddress(), 0);
         StoreAndMessaging.evictAndSnapshot(server.httpUrl());
         assertThat(featureLevel(server)).isEqualTo(releasedLevel);
 
         RestPromises.send(server.httpUrl(), "POST /api/v1/cluster/upgrade");
         assertThat(featureLevel(server)).isGreaterThan(releasedLevel);
-        assertUsable(server, 1);
+        assertUsable(server.grpcAddress(), 1);
     }
 
     private static int featureLevel(ServerProcess server) throws IOException, InterruptedException {
@@ -44,8 +44,8 @@ public final class StoreAndMessagingChecks {
         return cluster.get("featureLevel").getAsInt();
     }
 
-    static void assertUsable(ServerProcess server, int runNumber) throws XAException {
-        try (XAJMSContext context = new MqXAConnectionFactory(server.grpcAddress()).createXAContext()) {
+    static void assertUsable(String grpcAddress, int runNumber) throws XAException {
+        try (XAJMSContext context = new MqXAConnectionFactory(grpcAddress).createXAContext()) {
             context.setClientID("reader");
             JMSConsumer subscriber = context.createDurableConsumer(
                     context.createTopic("news-" + runNumber), "digest-" + runNumber, "urgent", false);
@@ -59,15 +59,15 @@ public final class StoreAndMessagingChecks {
             assertThat(next(context.createConsumer(context.createQueue("credits-" + runNumber))))
                     .isEqualTo("transfer");
         }
-        assertTieredMessagesAreDelivered(server, "tiered-" + runNumber);
+        assertTieredMessagesAreDelivered(grpcAddress, "tiered-" + runNumber);
     }
 
     private static String next(JMSConsumer consumer) {
         return consumer.receiveBody(String.class, WAIT_MAX.toMillis());
     }
 
-    private static void assertTieredMessagesAreDelivered(ServerProcess server, String topic) {
-        try (MqClient client = MqClient.forTarget(server.grpcAddress()).build();
+    private static void assertTieredMessagesAreDelivered(String grpcAddress, String topic) {
+        try (MqClient client = MqClient.forTarget(grpcAddress).build();
                 Consumer consumer =
                         client.consumer(ConsumerConfig.group(topic, topic).build())) {
             List<ConsumedMessage> received = new ArrayList<>();
