@@ -768,6 +768,24 @@ class OfflineRecoveryTest {
         await().until(() -> node.broker().status().deletions(DeletionReason.SETTLED) > 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void holdLastsIfLostStateMayHaveProtectedMessages(boolean keepsUnsettled) throws IOException {
+        start();
+        TopicConfig rule = keepsUnsettled
+                ? TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, true)
+                : TopicConfig.DEFAULTS.with(TopicSetting.RETENTION, Duration.ofDays(1));
+        node.broker().topics().alter("orders", 0, rule).join();
+        publish("needed");
+        restart();
+        crash(Survival.EVERYTHING);
+        disk.deleteTree(ROOT.resolve("journal"));
+        recover();
+
+        assertHeldUntilResumed("orders");
+    }
+
     @Test
     @Tag("slow")
     void holdKeepsTheTemporaryQueueOfAnExpiredConnection() throws IOException {

@@ -163,14 +163,22 @@ final class RetentionEnforcer {
                                 .filter(log -> log.start() < log.end())
                                 .filter(log -> mayExpire(topic, id, log)
                                         || settled.of(topic, id, log) > log.start()
-                                        || mayBeSettledEarly(topic)
+                                        || mayBeDeletedEarly(topic)
                                         || isTemporary(topic))
                                 .isPresent());
     }
 
-    /** The remaining groups would settle messages that a lost group has not received. */
-    private boolean mayBeSettledEarly(Topic topic) {
-        return topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)
+    /**
+     * Returns whether a recovery may have lost what protects the topic's messages: a group that has not received them,
+     * or the {@code keep_unsettled} that belongs to a recovered retention limit.
+     */
+    private boolean mayBeDeletedEarly(Topic topic) {
+        TopicConfig config = topic.config();
+        boolean hasOwnRule = config.get(TopicSetting.DELETE_SETTLED).orElse(false)
+                || config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
+                || !config.retention().orElse(TopicConfig.FOREVER).equals(TopicConfig.FOREVER)
+                || config.retentionBytes().orElse(TopicConfig.UNLIMITED) != TopicConfig.UNLIMITED;
+        return hasOwnRule
                 && shards.all().stream()
                         .anyMatch(shard -> shard.state().retentionHold().mayLackGroups());
     }
