@@ -35,8 +35,11 @@ class OutdatedTierTest {
             cluster.publish("a".repeat(40_000));
             cluster.publish("b".repeat(40_000));
             TopicConfig tiered = TopicConfig.DEFAULTS.withLocalRetention(Duration.ofDays(1));
-            retry(() ->
-                    cluster.leader().broker().topics().alter("orders", 1, tiered).join());
+            retry(() -> cluster.leader()
+                    .broker()
+                    .topics()
+                    .alter("orders", 1, tiered)
+                    .join());
             await().atMost(SOON)
                     .until(() -> cluster.node("n3").broker().tierStatus().bytes() > 0);
 

@@ -1,13 +1,10 @@
 package io.mq.grpc.wire;
 
-import io.mq.core.message.TopicConfigs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicConfigs;
 import io.mq.core.message.TopicSetting;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TopicMessagesTest {

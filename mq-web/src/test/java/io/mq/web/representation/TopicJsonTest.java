@@ -1,13 +1,12 @@
 package io.mq.web.representation;
 
-import io.mq.core.message.TopicConfigs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicConfigs;
 import io.mq.core.message.TopicSetting;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;

@@ -51,11 +51,7 @@ final class SentProposals {
      */
     void suspend(String why) {
         isSuspended = true;
-        sent.keySet()
-                .forEach(call -> end(
-                        call,
-                        ProposalOutcome.UNKNOWN,
-                        new IOException(why)));
+        sent.keySet().forEach(call -> end(call, ProposalOutcome.UNKNOWN, new IOException(why)));
     }
 
     void resume() {

@@ -1,11 +1,11 @@
 package io.mq.cluster.ratis;
 
-import io.mq.core.file.DiskFullException;
-import java.nio.file.Path;
-import io.mq.core.journal.RaftLog;
-import io.mq.core.file.NioDisk;
 import io.mq.core.error.Deadlines;
+import io.mq.core.file.DiskFullException;
+import io.mq.core.file.NioDisk;
+import io.mq.core.journal.RaftLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;

@@ -34,7 +34,8 @@ final class VoteFile {
             if (!isEmpty(disk, current)) {
                 return;
             }
-            RaftStorageMetadata stored = replica.getRaftStorage().getMetadataFile().getMetadata();
+            RaftStorageMetadata stored =
+                    replica.getRaftStorage().getMetadataFile().getMetadata();
             Properties properties = new Properties();
             properties.setProperty("term", Long.toString(stored.getTerm()));
             properties.setProperty("votedFor", stored.getVotedFor().toString());

@@ -1,10 +1,5 @@
 package io.mq.cluster.ratis;
 
-import org.apache.ratis.server.storage.RaftStorage;
-import io.mq.core.file.PropertiesFile;
-import io.mq.core.file.NioDisk;
-import java.nio.file.Files;
-import java.util.Properties;
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -14,14 +9,18 @@ import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.NioDisk;
+import io.mq.core.file.PropertiesFile;
 import io.mq.core.journal.RaftJournalConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,6 +32,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -320,7 +320,10 @@ class ReplicaSafetyTest {
         submit(group.leaderOf(group.othersThan(full)), "after");
         full.shard().reopen();
         group.awaitAgreement("after");
-        assertThat(full.machine().applied()).startsWith("before").endsWith("after").doesNotHaveDuplicates();
+        assertThat(full.machine().applied())
+                .startsWith("before")
+                .endsWith("after")
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.mq.core.checkpoint;
 
-import java.util.TreeSet;
-import java.util.NavigableSet;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -17,11 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 
 /** Checks that the segments of a Raft snapshot hold every offset that its state expects. Not thread-safe. */
 final class RaftSnapshotCoverage {
@@ -34,7 +32,8 @@ final class RaftSnapshotCoverage {
 
     private final StateImage image;
     private final Map<PartitionId, List<Span>> spans = new HashMap<>();
-    private final NavigableSet<Place> fileStarts = new TreeSet<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+    private final NavigableSet<Place> fileStarts =
+            new TreeSet<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
 
     RaftSnapshotCoverage(StateImage image) {
         this.image = image;

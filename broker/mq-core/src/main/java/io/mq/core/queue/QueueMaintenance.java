@@ -9,7 +9,6 @@ import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
-import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;

@@ -7,7 +7,6 @@ import io.mq.batch.Slices;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;

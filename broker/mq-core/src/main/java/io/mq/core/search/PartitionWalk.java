@@ -2,7 +2,6 @@ package io.mq.core.search;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;

@@ -1,7 +1,5 @@
 package io.mq.core.storage;
 
-import java.util.TreeSet;
-import java.util.NavigableSet;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NumberedFile;
@@ -10,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Recovers a log's files at startup, so that they match the checkpoint plus the replayed journal.

@@ -1,10 +1,10 @@
 package io.mq.core.storage;
 
 import io.mq.core.file.NumberedFile;
-import java.util.regex.Pattern;
-import java.util.OptionalLong;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /**
  * The two indexes of a segment. The offset index maps offsets to file positions, and the time index maps append times

@@ -1,6 +1,5 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.file.NumberedFile;
 import static io.mq.core.broker.shard.ShardDataFixture.NOW;
 import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
 import static io.mq.core.broker.shard.ShardDataFixture.payloads;
@@ -20,6 +19,7 @@ import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;

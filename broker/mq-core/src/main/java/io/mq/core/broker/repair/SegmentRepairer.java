@@ -184,7 +184,8 @@ public final class SegmentRepairer implements CopySearch {
         // A recovery would take the node out of its cluster.
         String recover = replicas.isPresent() ? "" : "stop the node and run 'mq recover --data-dir DIR --dry-run', or ";
         String advice = attempt.isComplete()
-                ? "If there is none, %strim the partition past these offsets, which also deletes all earlier messages".formatted(recover)
+                ? "If there is none, %strim the partition past these offsets, which also deletes all earlier messages"
+                        .formatted(recover)
                 : "Make the unreachable nodes or the store available, because they may have a copy";
         return "no sound copy was found%s; the search continues. %s".formatted(failures, advice);
     }

@@ -1,6 +1,5 @@
 package io.mq.core.broker.shard;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.checkpoint.IncomingRaftSnapshot;
@@ -31,6 +30,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;

@@ -1,9 +1,5 @@
 package io.mq.core.broker.repair;
 
-import io.mq.core.queue.PurgeOptions;
-import io.mq.core.delivery.StartPosition;
-import java.util.OptionalInt;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,16 +7,20 @@ import io.mq.core.backup.SnapshotJob;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.backup.SnapshotJobs;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
+import io.mq.core.queue.PurgeOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,7 +131,11 @@ class SegmentRepairTest {
         fixture.broker()
                 .queues()
                 .purges()
-                .trim(TOPIC, OptionalInt.of(0), new StartPosition.AtOffset(4), new PurgeOptions(false, Optional.empty()))
+                .trim(
+                        TOPIC,
+                        OptionalInt.of(0),
+                        new StartPosition.AtOffset(4),
+                        new PurgeOptions(false, Optional.empty()))
                 .join();
         fixture.restart();
         fixture.close();

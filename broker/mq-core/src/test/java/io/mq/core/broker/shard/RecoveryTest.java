@@ -1,6 +1,5 @@
 package io.mq.core.broker.shard;
 
-import io.mq.core.storage.DamagedSegment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -13,6 +12,7 @@ import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.DamagedSegment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +98,8 @@ class RecoveryTest {
         Path oldest = segments().get(0);
         disk.delete(oldest);
         try (ShardDataFixture fixture = ShardDataFixture.open(disk, store)) {
-            assertThat(fixture.log(PARTITION).damage().findSegment(0).map(DamagedSegment::file)).contains(oldest);
+            assertThat(fixture.log(PARTITION).damage().findSegment(0).map(DamagedSegment::file))
+                    .contains(oldest);
         }
     }
 

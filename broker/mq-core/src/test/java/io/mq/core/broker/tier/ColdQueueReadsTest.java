@@ -1,7 +1,5 @@
 package io.mq.core.broker.tier;
 
-import io.mq.core.file.NumberedFile;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
@@ -9,6 +7,7 @@ import io.mq.core.config.RetentionSettings;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.NumberedFile;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
@@ -28,6 +27,7 @@ import io.mq.core.queue.Settlement.Action;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.queue.Worker;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,7 +216,8 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         evict(TOPIC);
         fixture.close();
         store.objects.remove(firstObject());
-        disk.create(Path.of("/mq/shards/0/topics/t-1/0", NumberedFile.name(1, ".log"))).close();
+        disk.create(Path.of("/mq/shards/0/topics/t-1/0", NumberedFile.name(1, ".log")))
+                .close();
         fixture.start();
 
         ackAllButTheLostObject();
