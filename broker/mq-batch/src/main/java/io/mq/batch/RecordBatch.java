@@ -188,6 +188,11 @@ public final class RecordBatch {
         return new int[] {Math.min(byFrame, byRegion), Math.max(byFrame, byRegion)};
     }
 
+    /** Returns whether a little-endian header has the magic number, even if its other fields are corrupt. */
+    public static boolean hasMagic(ByteBuffer header) {
+        return header.getInt(MAGIC_AT) == MAGIC;
+    }
+
     /** Returns the encoded size of the batch, including its header. */
     public int sizeInBytes() {
         return bytes.limit();
@@ -386,7 +391,7 @@ public final class RecordBatch {
         if (bytes.limit() < HEADER_BYTES) {
             return Optional.of("batch header cut short: expected " + HEADER_BYTES + " bytes, found " + bytes.limit());
         }
-        if (bytes.getInt(MAGIC_AT) != MAGIC) {
+        if (!hasMagic(bytes)) {
             return Optional.of("batch magic: expected %08x, found %08x".formatted(MAGIC, bytes.getInt(MAGIC_AT)));
         }
         return mismatch("batch header CRC", bytes.getInt(HEADER_CRC_AT), computeHeaderCrc())

@@ -17,7 +17,7 @@ final class CopyReader implements Closeable {
 
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** Each hole costs up to three downloads of the copy. */
+    /** Each hole costs about three downloads of the copy. */
     private static final int HOLES_MAX = 16;
 
     private final DamagedSegment.Copy content;

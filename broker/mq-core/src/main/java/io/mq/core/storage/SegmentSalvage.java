@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import java.util.OptionalLong;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
@@ -79,25 +80,50 @@ public final class SegmentSalvage {
 
     /**
      * Finds the batch after a damaged header. A payload can contain bytes that look like batches, so a header counts
-     * only if the damaged one points to it, or if an unbroken series of batches leads from it to the end of the file.
+     * only if the damaged one points to it, or if an unbroken series of batches leads from it to the end of the file
+     * or to further damage.
      */
     private long nextHeader(long damaged) throws IOException {
-        for (int stated : RecordBatch.statedSizes(read(damaged, RecordBatch.HEADER_BYTES))) {
-            if (stated >= RecordBatch.HEADER_BYTES && damaged + stated < size && batchSizeAt(damaged + stated) > 0) {
-                return damaged + stated;
-            }
+        OptionalLong stated = findStatedEnd(damaged);
+        if (stated.isPresent()) {
+            return stated.getAsLong();
         }
         for (long candidate = damaged + 1; candidate < size; ) {
             long at = candidate;
+            long last = candidate;
             for (int length; at < size && (length = batchSizeAt(at)) > 0; ) {
+                last = at;
                 at += length;
             }
-            if (at + RecordBatch.HEADER_BYTES > size) {
+            if (at + RecordBatch.HEADER_BYTES > size || (at > candidate && endsInDamage(last, at))) {
                 return candidate;
             }
             candidate = at + 1;
         }
         return size;
+    }
+
+    /** Returns the position of the intact header to which a size in a damaged header points. */
+    private OptionalLong findStatedEnd(long damaged) throws IOException {
+        for (int stated : RecordBatch.statedSizes(read(damaged, RecordBatch.HEADER_BYTES))) {
+            if (stated >= RecordBatch.HEADER_BYTES && damaged + stated < size && batchSizeAt(damaged + stated) > 0) {
+                return OptionalLong.of(damaged + stated);
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Returns whether damage explains why no intact header follows a batch. A batch within a payload would be intact,
+     * and be followed by ordinary records.
+     */
+    private boolean endsInDamage(long batch, long end) throws IOException {
+        ByteBuffer next = read(end, RecordBatch.HEADER_BYTES);
+        boolean isZeroed = next.getLong(RecordBatch.HEADER_BYTES - Long.BYTES) == 0;
+        return isZeroed
+                || RecordBatch.hasMagic(next)
+                || findStatedEnd(end).isPresent()
+                || RecordBatch.wrap(read(batch, (int) (end - batch))).damage().isPresent();
     }
 
     /** Returns fewer bytes at the end of the file. */
