@@ -286,7 +286,10 @@ final class LogRepair {
         return !tiered.isEmpty() && tiered.get(tiered.size() - 1).endOffset() == knownEnd;
     }
 
-    /** Visits at least the local batches that were appended since the given time, and those at the log's end. */
+    /**
+     * Visits at least the batches at the log's end, and those that were appended since the given time and are local or
+     * next to a gap. A batch may be visited twice.
+     */
     void forEachBatchSince(long timeMillis, SegmentCopies copies, Consumer<RecordBatch> visitor) throws IOException {
         for (Run run : segments.values()) {
             if (run.maxTimeMillis >= timeMillis || run.offsets.end() == knownEnd) {
@@ -294,8 +297,14 @@ final class LogRepair {
                         disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> visitor.accept(batch));
             }
         }
-        if (endsInTier() && !endsLocally()) {
-            copies.forEachBatch(this, tiered.get(tiered.size() - 1), visitor);
+        List<Range> gaps = missing();
+        for (TieredSegment object : tiered) {
+            boolean bordersGap =
+                    gaps.stream().anyMatch(gap -> gap.start() == object.endOffset() || gap.end() == object.baseOffset());
+            if ((bordersGap && object.maxTimeMillis() >= timeMillis)
+                    || (object.endOffset() == knownEnd && !endsLocally())) {
+                copies.forEachBatch(this, object, visitor);
+            }
         }
     }
 
