@@ -20,6 +20,9 @@ public final class SmallDisk implements Closeable {
     private final Path image;
     private final Path at;
 
+    /** Guarded by {@code this}, because a shutdown hook may close the disk while it is being filled. */
+    private boolean isClosed;
+
     private SmallDisk(Path image, Path at) {
         this.image = image;
         this.at = at;
@@ -58,27 +61,28 @@ public final class SmallDisk implements Closeable {
     }
 
     /** Allocates all free space to a filler file. */
-    public void fill() throws IOException {
-        Path filler = at.resolve("filler");
+    public synchronized void fill() throws IOException {
         long piece = at.toFile().getUsableSpace();
-        long filled = Files.exists(filler) ? Files.size(filler) : 0;
         while (piece >= SMALLEST_PIECE_BYTES) {
-            if (Programs.tryRun("fallocate -o %d -l %d %s".formatted(filled, piece, filler))) {
-                filled += piece;
-                piece = at.toFile().getUsableSpace();
-            } else {
-                piece /= 2;
-            }
+            piece = Programs.tryRun(commandToAllocate(piece)) ? at.toFile().getUsableSpace() : piece / 2;
         }
+    }
+
+    /** Reads the filler's size each time, because an allocation that fails may still have grown the file. */
+    private String commandToAllocate(long bytes) throws IOException {
+        if (isClosed) {
+            // The directory is on the machine's own disk again.
+            throw new IOException(at + " is no longer mounted");
+        }
+        Path filler = at.resolve("filler");
+        return "fallocate -o %d -l %d %s".formatted(Files.exists(filler) ? Files.size(filler) : 0, bytes, filler);
     }
 
     /** Fills the disk until about {@code freeBytes} remain. {@link #removeFiller()} undoes this. */
     public synchronized void fillUpTo(long freeBytes) throws IOException {
-        Path filler = at.resolve("filler");
-        long filled = Files.exists(filler) ? Files.size(filler) : 0;
         long missing = at.toFile().getUsableSpace() - freeBytes;
         if (missing > 0) {
-            Programs.run("fallocate -o %d -l %d %s".formatted(filled, missing, filler));
+            Programs.run(commandToAllocate(missing));
         }
     }
 
@@ -88,7 +92,8 @@ public final class SmallDisk implements Closeable {
 
     /** Unmounts the file system and deletes its image. The file system must no longer be in use. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        isClosed = true;
         Programs.run("umount -l " + at);
         Files.delete(image);
     }
