@@ -55,6 +55,9 @@ final class ClusterMaintenance {
     /** The peer ids of the other nodes that were reachable in the previous step. */
     private Set<String> previouslyReachable = Set.of();
 
+    /** Those of them that were healthy enough to lead. */
+    private Set<String> previouslyFit = Set.of();
+
     /** The reachable peers to which a Ratis connection has already been opened. */
     private final Set<String> connected = new HashSet<>();
 
@@ -243,10 +246,17 @@ final class ClusterMaintenance {
         return open.size() == shards.size() && open.values().stream().allMatch(condition);
     }
 
-    /** Makes Ratis reconnect to nodes that have become reachable again. */
+    /**
+     * Makes Ratis reconnect to nodes that have become reachable or healthy again. Ratis leaks a gRPC stream for each
+     * append that a closed log rejects, and only a new connection releases those streams.
+     */
     private void reconnectReturnedNodes(List<NodeInfo> members) {
         Set<String> reachable = othersOf(members);
-        reachable.stream().filter(peer -> !previouslyReachable.contains(peer)).forEach(links::reconnect);
+        Set<String> fit = othersOf(members.stream().filter(NodeInfo::isFit).toList());
+        reachable.stream()
+                .filter(peer -> !previouslyReachable.contains(peer) || (fit.contains(peer) && !previouslyFit.contains(peer)))
+                .forEach(links::reconnect);
+        previouslyFit = fit;
         previouslyReachable = reachable;
     }
 

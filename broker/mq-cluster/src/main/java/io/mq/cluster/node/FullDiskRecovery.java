@@ -34,7 +34,7 @@ final class FullDiskRecovery {
     /** Runs one step, and returns whether the log still waits for space. */
     boolean step() throws IOException {
         ShardReplica replica = components.replica();
-        replica.checkVoteFile();
+        replica.checkMetadata();
         if (!replica.isOutOfSpace()) {
             return false;
         }
@@ -43,7 +43,7 @@ final class FullDiskRecovery {
             closedNanos = OptionalLong.of(nanoClock.getAsLong());
             replica.suspend();
         }
-        if (!replica.tryRestoreVoteFile()) {
+        if (!replica.tryRestoreMetadata()) {
             components.data().requestReserve();
             return true;
         }

@@ -84,7 +84,7 @@ final class LogFiles {
 
     /** Like {@link #prepare(Path)}, for the directory of one closed log's segment files. */
     int prepareLog(Path current) throws IOException {
-        requireVote(current);
+        requireVote(current.resolve(MetadataFiles.VOTE));
         List<Segment> segments = segments(current);
         int largest = 0;
         for (int i = 0; i < segments.size(); i++) {
@@ -200,11 +200,11 @@ final class LogFiles {
      * Fails if the file with the Raft term and vote is empty, which happens when Ratis writes it on a full disk. A node
      * that has lost its vote could vote twice in one term.
      */
-    private void requireVote(Path current) throws IOException {
-        if (VoteFile.isEmpty(disk, current)) {
+    private void requireVote(Path file) throws IOException {
+        if (MetadataFiles.isEmpty(disk, file)) {
             throw new DamagedLogException(
                     "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
-                            .formatted(current.resolve(VoteFile.NAME), ADVICE));
+                            .formatted(file, ADVICE));
         }
     }
 

@@ -87,6 +87,8 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     private volatile Division division;
 
+    private volatile Optional<LogEntryProto> configuration = Optional.empty();
+
     /** Whether this node is closing the log deliberately. */
     private volatile boolean isClosing;
 
@@ -389,8 +391,14 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     @Override
-    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto changed) {
+        configuration = Optional.of(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(changed).build());
         context.events.changed();
+    }
+
+    /** Returns the last configuration entry that this state machine has applied. */
+    Optional<LogEntryProto> configuration() {
+        return configuration;
     }
 
     /**

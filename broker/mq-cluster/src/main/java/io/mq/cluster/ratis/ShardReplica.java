@@ -150,18 +150,18 @@ public final class ShardReplica {
         return node.log(shard).stateMachine().isOutOfSpace();
     }
 
-    /** Stops the log if a full disk has emptied the {@link VoteFile}, which Ratis does not report. */
-    public void checkVoteFile() throws IOException {
+    /** Stops the log if a full disk has emptied the {@link MetadataFiles}, which Ratis does not report. */
+    public void checkMetadata() throws IOException {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
-        if (stateMachine.isTakingRequests() && VoteFile.isEmpty(new NioDisk(), segmentDirectory())) {
+        if (stateMachine.isTakingRequests() && metadataFiles().areErased()) {
             stateMachine.outOfSpace();
         }
     }
 
-    /** Restores the vote of a suspended log, without which the node cannot start. Returns false if there is no space. */
-    public boolean tryRestoreVoteFile() throws IOException {
+    /** Restores the metadata of a suspended log, without which the node cannot start. Returns false if there is no space. */
+    public boolean tryRestoreMetadata() throws IOException {
         try {
-            VoteFile.restore(division(), segmentDirectory());
+            metadataFiles().restore(division());
             return true;
         } catch (DiskFullException e) {
             return false;
@@ -172,13 +172,19 @@ public final class ShardReplica {
         return new NioDisk().usableBytes(segmentDirectory()) >= REOPEN_BYTES_MIN;
     }
 
+    private MetadataFiles metadataFiles() throws IOException {
+        return new MetadataFiles(new NioDisk(), segmentDirectory(), node.log(shard).stateMachine().configuration());
+    }
+
     private Path segmentDirectory() throws IOException {
         return division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
     }
 
     /** Closes the Raft log until {@link #reopen}, so that this replica neither leads nor starts elections. */
     public void suspend() throws IOException {
-        node.log(shard).suspend();
+        RatisLog log = node.log(shard);
+        log.suspend();
+        log.stateMachine().appends().failUnfinished("the log was closed");
     }
 
     /** Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. */

@@ -196,10 +196,10 @@ public final class AppendSequencer {
     }
 
     /**
-     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot, and never replies to the
-     * dropped appends.
+     * Fails all unfinished appends. Ratis drops its write queue when it installs a snapshot or closes the log, and
+     * never replies to the dropped appends.
      */
-    void snapshotInstalled() {
+    public void failUnfinished(String cause) {
         List<Append> dropped = new ArrayList<>();
         validationLock.lock();
         try {
@@ -211,7 +211,7 @@ public final class AppendSequencer {
             validationLock.unlock();
         }
         if (!dropped.isEmpty()) {
-            IOException why = new IOException("a snapshot was installed in the meantime");
+            IOException why = new IOException(cause);
             dropped.forEach(each -> each.reply.completeExceptionally(why));
             onAppendFailure.accept(why);
         }

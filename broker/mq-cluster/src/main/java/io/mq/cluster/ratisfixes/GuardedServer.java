@@ -66,7 +66,7 @@ public final class GuardedServer {
         Object answer = invoke(server, method, request);
         if (answer instanceof InstallSnapshotReplyProto reply
                 && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-            hooks.appends().snapshotInstalled();
+            hooks.appends().failUnfinished("a snapshot was installed in the meantime");
         }
         return answer;
     }

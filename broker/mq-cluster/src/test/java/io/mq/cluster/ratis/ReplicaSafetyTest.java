@@ -327,18 +327,22 @@ class ReplicaSafetyTest {
     }
 
     @Test
-    void voteThatAFullDiskHasErasedIsRestored() throws IOException {
+    void metadataThatAFullDiskHasErasedIsRestored() throws IOException {
         Replica full = quietFollowerOf(group.leader());
         RaftStorage storage = full.division().getRaftStorage();
-        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(VoteFile.NAME);
+        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(MetadataFiles.VOTE);
         Properties vote = PropertiesFile.read(new NioDisk(), file);
+        Path configurationFile = file.resolveSibling(MetadataFiles.CONFIGURATION);
+        byte[] configuration = Files.readAllBytes(configurationFile);
         Files.write(file, new byte[0]);
+        Files.write(configurationFile, new byte[0]);
 
-        full.shard().checkVoteFile();
+        full.shard().checkMetadata();
         assertThat(full.shard().isOutOfSpace()).isTrue();
         full.shard().suspend();
-        assertThat(full.shard().tryRestoreVoteFile()).isTrue();
+        assertThat(full.shard().tryRestoreMetadata()).isTrue();
         assertThat(PropertiesFile.read(new NioDisk(), file)).isEqualTo(vote);
+        assertThat(configurationFile).hasBinaryContent(configuration);
 
         full.shard().reopen();
         submit(group.leader(), "after");
