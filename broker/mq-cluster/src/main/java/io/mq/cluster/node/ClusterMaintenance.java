@@ -254,7 +254,8 @@ final class ClusterMaintenance {
         Set<String> reachable = othersOf(members);
         Set<String> fit = othersOf(members.stream().filter(NodeInfo::isFit).toList());
         reachable.stream()
-                .filter(peer -> !previouslyReachable.contains(peer) || (fit.contains(peer) && !previouslyFit.contains(peer)))
+                .filter(peer ->
+                        !previouslyReachable.contains(peer) || (fit.contains(peer) && !previouslyFit.contains(peer)))
                 .forEach(links::reconnect);
         previouslyFit = fit;
         previouslyReachable = reachable;

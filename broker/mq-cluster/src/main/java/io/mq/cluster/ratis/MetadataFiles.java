@@ -41,11 +41,14 @@ record MetadataFiles(Disk disk, Path current, Optional<LogEntryProto> configurat
         synchronized (replica) {
             if (isEmpty(disk, current.resolve(VOTE))) {
                 // The previous vote is still valid, because Ratis sends none before it is stored.
-                disk.replace(current.resolve(VOTE), encode(replica.getRaftStorage().getMetadataFile().getMetadata()));
+                disk.replace(
+                        current.resolve(VOTE),
+                        encode(replica.getRaftStorage().getMetadataFile().getMetadata()));
             }
         }
         if (isConfigurationErased()) {
-            disk.replace(current.resolve(CONFIGURATION), configuration.orElseThrow().toByteArray());
+            disk.replace(
+                    current.resolve(CONFIGURATION), configuration.orElseThrow().toByteArray());
         }
     }
 

@@ -392,7 +392,11 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto changed) {
-        configuration = Optional.of(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(changed).build());
+        configuration = Optional.of(LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(changed)
+                .build());
         context.events.changed();
     }
 

@@ -173,7 +173,10 @@ public final class ShardReplica {
     }
 
     private MetadataFiles metadataFiles() throws IOException {
-        return new MetadataFiles(new NioDisk(), segmentDirectory(), node.log(shard).stateMachine().configuration());
+        return new MetadataFiles(
+                new NioDisk(),
+                segmentDirectory(),
+                node.log(shard).stateMachine().configuration());
     }
 
     private Path segmentDirectory() throws IOException {

@@ -299,8 +299,8 @@ final class LogRepair {
         }
         List<Range> gaps = missing();
         for (TieredSegment object : tiered) {
-            boolean bordersGap =
-                    gaps.stream().anyMatch(gap -> gap.start() == object.endOffset() || gap.end() == object.baseOffset());
+            boolean bordersGap = gaps.stream()
+                    .anyMatch(gap -> gap.start() == object.endOffset() || gap.end() == object.baseOffset());
             if ((bordersGap && object.maxTimeMillis() >= timeMillis)
                     || (object.endOffset() == knownEnd && !endsLocally())) {
                 copies.forEachBatch(this, object, visitor);

@@ -1,6 +1,5 @@
 package io.mq.core.storage;
 
-import java.util.OptionalLong;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.function.ObjLongConsumer;
 
 /** Finds the intact batches in a segment file that may be damaged anywhere. */

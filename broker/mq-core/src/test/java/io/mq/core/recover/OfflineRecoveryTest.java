@@ -622,7 +622,8 @@ class OfflineRecoveryTest {
         MemoryObjectStore objects = fillSegments();
         tierAllButLast(1);
         crash(Survival.EVERYTHING);
-        assertThat(objects.objects.keySet().removeIf(key -> key.contains("/%020d-".formatted(1)))).isTrue();
+        assertThat(objects.objects.keySet().removeIf(key -> key.contains("/%020d-".formatted(1))))
+                .isTrue();
 
         assertThat(recover()).contains("orders/0: 5 messages");
         assertThat(read("orders", 0)).extracting(payload -> payload.charAt(0)).containsExactly('a', 'b', 'c', 'd', 'e');

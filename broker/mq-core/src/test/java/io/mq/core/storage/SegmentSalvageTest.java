@@ -45,7 +45,11 @@ class SegmentSalvageTest {
     void batchesBetweenTwoDamagedPlacesAreFound(String damage, int from, int to, byte filler) throws IOException {
         Arrays.fill(content, 6 * BATCH_BYTES + from, 6 * BATCH_BYTES + to, filler);
 
-        assertThat(salvage()).as(damage).startsWith(0L, 3L, 4L, 5L).doesNotContain(6L).endsWith(8L, 9L);
+        assertThat(salvage())
+                .as(damage)
+                .startsWith(0L, 3L, 4L, 5L)
+                .doesNotContain(6L)
+                .endsWith(8L, 9L);
     }
 
     @Test
