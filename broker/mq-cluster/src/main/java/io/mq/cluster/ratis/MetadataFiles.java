@@ -24,7 +24,7 @@ record MetadataFiles(Disk disk, Path current, Optional<LogEntryProto> configurat
     static final String CONFIGURATION = "raft-meta.conf";
 
     static boolean isEmpty(Disk disk, Path file) throws IOException {
-        return disk.exists(file) && disk.size(file) == 0;
+        return disk.status(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
     boolean areErased() throws IOException {
