@@ -33,6 +33,13 @@ final class BatchMatcher {
 
     private final List<Journaled> batches = new ArrayList<>();
     private final Set<Fingerprint> idempotent = new HashSet<>();
+
+    /**
+     * The stored batches from the journal's time that the journal lacks, as base offsets by end offset. A commit appends
+     * such batches if its prepare was only in a lost checkpoint.
+     */
+    private final Map<Long, Long> unjournaled = new HashMap<>();
+
     private boolean hasSeenLastBatch;
 
     /** A batch in the journal. */
@@ -114,7 +121,7 @@ final class BatchMatcher {
                 List<Journaled> accepted =
                         pending.stream().filter(each -> !each.mayBeRefused).toList();
                 if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps))) {
-                    fillBefore(pending, batch.offset, gaps, !hasMatch);
+                    fillBefore(pending, endOfJournaled(between), gaps, !hasMatch);
                 }
                 pending.clear();
                 next = batch.offset + batch.fingerprint.count;
@@ -136,6 +143,15 @@ final class BatchMatcher {
                 end);
     }
 
+    /** Returns where the journal's batches between two matches must end. */
+    private long endOfJournaled(Range between) {
+        long end = between.end();
+        while (end > between.start() && unjournaled.containsKey(end)) {
+            end = unjournaled.get(end);
+        }
+        return end;
+    }
+
     private void findStored(LogRepair log, SegmentCopies copies) throws IOException {
         Map<Fingerprint, Set<Long>> offsets = new HashMap<>();
         Map<Fingerprint, List<Journaled>> wanted =
@@ -146,6 +162,8 @@ final class BatchMatcher {
             Fingerprint fingerprint = Fingerprint.of(stored);
             if (wanted.containsKey(fingerprint)) {
                 offsets.computeIfAbsent(fingerprint, first -> new TreeSet<>()).add(stored.baseOffset());
+            } else if (stored.appendTimeMillis() >= oldest) {
+                unjournaled.put(stored.nextOffset(), stored.baseOffset());
             }
             hasSeenLastBatch |= stored.nextOffset() == log.known().end();
         });

@@ -981,6 +981,29 @@ class OfflineRecoveryTest {
     }
 
     @Test
+    void journalFillsAGapBeforeACommitWhosePrepareIsLost() throws IOException {
+        start();
+        publish("m0-text");
+        node.broker()
+                .transactions()
+                .prepare("", "early", transaction(1, "m2-text"))
+                .join();
+        restart();
+        restart();
+        node.passTime(Duration.ofSeconds(1));
+        publish("m1-text");
+        decide("early", true);
+        publish("m3-text", "m4-text");
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        damage(ORDERS, "m1-text");
+
+        recover();
+
+        assertAllMessages();
+    }
+
+    @Test
     void gapIsNotFilledWithARefusedTransaction() throws IOException {
         start();
         publish("m0-text", "m1-text");
