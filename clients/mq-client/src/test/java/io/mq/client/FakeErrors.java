@@ -20,6 +20,10 @@ final class FakeErrors {
     }
 
     static StatusRuntimeException of(Status status, String reason, Map<String, String> metadata) {
+        return of(status, reason, metadata, Duration.ofMillis(7));
+    }
+
+    static StatusRuntimeException of(Status status, String reason, Map<String, String> metadata, Duration retryDelay) {
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(status.getCode().value())
                 .setMessage("as the test wants it")
@@ -29,7 +33,7 @@ final class FakeErrors {
                         .putAllMetadata(metadata)
                         .build()))
                 .addDetails(Any.pack(RetryInfo.newBuilder()
-                        .setRetryDelay(Times.toProto(Duration.ofMillis(7)))
+                        .setRetryDelay(Times.toProto(retryDelay))
                         .build()))
                 .build());
     }

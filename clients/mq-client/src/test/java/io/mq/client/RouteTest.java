@@ -4,10 +4,12 @@ import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.mq.client.internal.producer.ShardPipelines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -103,6 +105,18 @@ class RouteTest {
             poll(consumer, 20);
         }
         assertStored(30);
+    }
+
+    @Test
+    void newLeaderEndsTheRetryDelayThatTheOldOneAdvised() {
+        firstLeaderService.setLeader("");
+        try (Producer producer = client.producer(TOPIC)) {
+            send(producer, 0, 1);
+            broker.breakStreams(FakeErrors.of(Status.UNAVAILABLE, "NOT_LEADER", Map.of(), Duration.ofHours(1)));
+            firstLeaderService.setLeader(third.address());
+            send(producer, 1, 2);
+        }
+        assertStored(2);
     }
 
     @Test

@@ -12,11 +12,13 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.session.Session;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.RawBytes;
 import io.mq.grpc.wire.RequestAddress;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -106,6 +108,11 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     MethodDescriptor<?, ?> method() {
         return method.getMethodDescriptor();
+    }
+
+    /** Returns the node that has already forwarded this call, if any. */
+    Optional<String> forwardedBy() {
+        return Optional.ofNullable(headers.get(CallOrigin.FORWARDED_BY));
     }
 
     /** Returns the link to the node that the call is forwarded to, or null if no leader is known. */

@@ -186,13 +186,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
         LeaderConnection connection = caller.getAttributes().get(CONNECTIONS).to(leadership);
         ForwardedCall call = new ForwardedCall(method, caller, headers, auth.currentSession(), this, connection, first);
         onCreated.accept(call);
-        String from = headers.get(CallOrigin.FORWARDED_BY);
-        if (from != null && !leadership.isLeading()) {
-            call.endNow(StatusMapping.toException(BrokerException.notLeading(
-                    "this node is not the leader, or not yet, but node '%s' forwarded the call to it; retry the call"
-                            .formatted(from))));
-            return call;
-        }
+
         // Register the connection before looking up the leader, so that the connection misses no leader change.
         connections.add(connection);
         connection.begin(call);

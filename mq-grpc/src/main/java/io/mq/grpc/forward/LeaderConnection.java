@@ -151,7 +151,18 @@ final class LeaderConnection {
             call.serveLocally();
             return;
         }
-        leadership.otherLeader().ifPresent(leader -> call.forwardTo(linkTo(leader)));
+        Optional<NodeAddresses> leader = leadership.otherLeader();
+        if (leader.isEmpty()) {
+            // A forwarded call waits too, because followers learn of a new leader before its first commit.
+            return;
+        }
+        if (call.forwardedBy().isPresent()) {
+            call.endNow(StatusMapping.toException(BrokerException.notLeading(
+                    "this node is not the leader, but node '%s' forwarded the call to it; retry the call"
+                            .formatted(call.forwardedBy().get()))));
+        } else {
+            call.forwardTo(linkTo(leader.get()));
+        }
     }
 
     private void stopWaiting(ForwardedCall call) {

@@ -1,7 +1,6 @@
 package io.mq.web.filter;
 
 import io.mq.core.error.BrokerException;
-import io.mq.web.forward.HttpForwarder;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.problem.ErrorPage;
 import io.mq.web.request.BasePaths;
@@ -74,9 +73,7 @@ public final class DispatchFilter extends HttpFilter {
     private void serve(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         leaderWait
-                .await(
-                        BasePaths.withinApplication(request.getRequestURI(), request.getContextPath()),
-                        request.getHeader(HttpForwarder.FORWARDED_BY) != null)
+                .await(BasePaths.withinApplication(request.getRequestURI(), request.getContextPath()))
                 .join();
         // Payara does not activate CDI's request scope for an async dispatch.
         RequestContextController requestScope = requestScopes.get();

@@ -48,9 +48,10 @@ public final class LeaderWait {
     /**
      * Returns a future that completes, on any thread, when the request can be routed or the timeout has passed. The
      * future completes normally even on a timeout. {@link HttpForwarder} then rejects the request for lack of a leader.
+     * A forwarded request waits too, because followers learn of a new leader before its first commit.
      */
-    public CompletableFuture<Void> await(String path, boolean isForwarded) {
-        if (hasAllLeaders || isForwarded || !path.startsWith(BasePaths.API + "/")) {
+    public CompletableFuture<Void> await(String path) {
+        if (hasAllLeaders || !path.startsWith(BasePaths.API + "/")) {
             return NO_WAIT;
         }
         Waiter waiter =

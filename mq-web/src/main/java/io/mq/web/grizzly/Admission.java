@@ -2,7 +2,6 @@ package io.mq.web.grizzly;
 
 import io.mq.core.error.Failures;
 import io.mq.web.filter.HttpAuthenticator;
-import io.mq.web.forward.HttpForwarder;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.request.Field;
 import io.mq.web.transport.Exchange;
@@ -89,8 +88,7 @@ final class Admission {
         if (exchange.refusal().isPresent()) {
             return signedIn;
         }
-        CompletableFuture<Void> delayed =
-                leaderWait.await(request.getRequestURI(), request.containsHeader(HttpForwarder.FORWARDED_BY));
+        CompletableFuture<Void> delayed = leaderWait.await(request.getRequestURI());
         return delayed.isDone() ? signedIn : CompletableFuture.allOf(signedIn, delayed);
     }
 

@@ -73,14 +73,19 @@ class LeaderWaitTest {
     }
 
     @Test
-    void forwardedRequestDoesNotWait() throws IOException {
-        assertThat(get(TOPICS, HttpForwarder.FORWARDED_BY + ": n2").status()).isEqualTo(503);
+    void forwardedRequestWaitsUntilThisNodeLeads() throws Exception {
+        Future<Answer> answer = clients.submit(() -> get(TOPICS, HttpForwarder.FORWARDED_BY + ": n2"));
+        await().atMost(TIMEOUT).until(() -> node.leaderWait().waitingCount() == 1);
+
+        leadership.update(true, Optional.empty());
+
+        assertThat(answer.get().status()).isEqualTo(200);
     }
 
     @Test
     void requestAboveTheLimitIsRejectedWithoutWaiting() throws IOException {
         for (int i = 0; i < HttpForwarder.REQUESTS_MAX; i++) {
-            assertThat(node.leaderWait().await(TOPICS, false)).isNotDone();
+            assertThat(node.leaderWait().await(TOPICS)).isNotDone();
         }
 
         assertThat(get(TOPICS).body()).contains("NOT_LEADER");
@@ -90,7 +95,7 @@ class LeaderWaitTest {
     void waitEndsAtTheTimeout() {
         LeaderWait wait = new LeaderWait(node.broker(), Duration.ofMillis(1));
 
-        assertThat(wait.await(TOPICS, false)).succeedsWithin(TIMEOUT);
+        assertThat(wait.await(TOPICS)).succeedsWithin(TIMEOUT);
         assertThat(wait.waitingCount()).isZero();
     }
 

@@ -226,7 +226,15 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
     private void reroute(ManagedChannel unresponsive) {
         boolean mayStay = channel == connection.channel()
                 || (channel == connection.bootstrap() && !owner.prefersDirectConnection());
-        if (channel == unresponsive || !mayStay) {
+        if (channel == null || (mayStay && channel != unresponsive)) {
+            return;
+        }
+        // The backoff and any delay that a server advised apply to the old route.
+        reconnect.reset();
+        if (call == null) {
+            timer.cancel();
+            callAfter(Duration.ZERO);
+        } else {
             restart("switching to a better route to the leader");
         }
     }
