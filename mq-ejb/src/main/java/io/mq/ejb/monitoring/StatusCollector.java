@@ -83,6 +83,10 @@ final class StatusCollector implements MultiCollector {
         all.add(gauge(
                 "mq_disk_full", "1 while publishing is refused for lack of disk space.", status.isDiskFull() ? 1 : 0));
         all.add(gauge(
+                "mq_disk_fsync_seconds",
+                "The longest recent fsync of the disk probe, including one that has not returned.",
+                status.fsyncLatency().worst().toNanos() / 1e9));
+        all.add(gauge(
                 "mq_checkpoint_age_seconds",
                 "Time since the last checkpoint completed.",
                 status.checkpointAge().toMillis() / 1000.0));

@@ -17,10 +17,12 @@ import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.ProcessSource;
+import io.mq.core.config.StorageSettings;
 import io.mq.core.error.Deployment;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
+import io.mq.core.file.DiskProbe;
 import io.mq.core.session.Audit;
 import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
@@ -85,6 +87,7 @@ public class BrokerBean {
     private CertificateWatch certificates;
     private BrokerMetrics metrics;
     private Broker broker;
+    private DiskProbe diskProbe;
     private Sessions sessions;
     private Optional<JwtUsers> singleSignOn = Optional.empty();
 
@@ -115,6 +118,7 @@ public class BrokerBean {
             singleSignOn = JwtUsers.from(configuration, containerUsers());
             metrics = new BrokerMetrics();
             broker = open(config, cluster);
+            diskProbe = broker.status().startDiskProbe(configuration.get(StorageSettings.SLOW_FSYNC));
             broker.status().addProblemSource(tls::problems);
             Exposure.warning(configuration).ifPresent(this::warn);
             if (!StartupReport.hasLauncher()) {
@@ -261,7 +265,7 @@ public class BrokerBean {
 
     @PreDestroy
     void stop() {
-        Stream.<AutoCloseable>of(broker, audit, node, certificates, singleSignOn.orElse(null))
+        Stream.<AutoCloseable>of(diskProbe, broker, audit, node, certificates, singleSignOn.orElse(null))
                 .filter(Objects::nonNull)
                 .forEach(BrokerBean::close);
         if (StartupReport.hasLauncher()) {

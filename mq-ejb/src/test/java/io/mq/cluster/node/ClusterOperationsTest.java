@@ -231,7 +231,7 @@ class ClusterOperationsTest {
         String other = follower();
         assertThat(refusal(at(leader).remove(other)))
                 .satisfies(e -> assertThat(e.reason()).isEqualTo(Reason.MAJORITY_AT_RISK))
-                .hasMessageContaining("2 voters would be left");
+                .hasMessageContaining("it needs 2 other voters");
         assertThat(refusal(at(leader).drain(leader)).reason()).isEqualTo(Reason.MAJORITY_AT_RISK);
         assertThat(refusal(at(leader).drain(lost)).reason()).isEqualTo(Reason.NODE_NOT_READY);
         assertThat(refusal(at(other).drain("n9")).reason()).isEqualTo(Reason.NODE_NOT_FOUND);

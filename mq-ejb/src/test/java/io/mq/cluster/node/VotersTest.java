@@ -4,6 +4,7 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.BrokerHealth;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
@@ -131,7 +132,7 @@ class VotersTest {
     }
 
     @Test
-    void publishSucceedsWithOneVoterAndOneObserverDown() throws IOException {
+    void nodesServeWithOneVoterAndOneObserverDownAndStayReadyIfOneShardHasNoMajority() throws IOException {
         cluster.publish("before");
         // Choose the two nodes to stop so that each shard loses at most one voter.
         String voter = nodeWith(Role.FOLLOWER, Role.OBSERVER);
@@ -144,5 +145,20 @@ class VotersTest {
         cluster.start(observer, directory.resolve(observer));
         awaitVoters(NODES);
         cluster.publish("after");
+
+        // The observers of shard 0 are two of the voters of shard 1.
+        List<String> left = new ArrayList<>(NODES);
+        for (Replica replica : cluster.describe().shards().get(0).replicas()) {
+            if (replica.role() == Role.OBSERVER) {
+                cluster.stop(replica.nodeId());
+                left.remove(replica.nodeId());
+            }
+        }
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(left)
+                        .map(node -> cluster.node(node).broker().status().health())
+                        .allMatch(BrokerHealth::isReady)
+                        .flatMap(BrokerHealth::problems)
+                        .anyMatch(problem -> problem.startsWith("shard 1: this node knows of no leader")));
     }
 }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,6 +47,9 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     /** How long to wait for a change to be committed through Raft. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(12);
+
+    /** A voter that needs longer to store an entry does not keep up. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -112,13 +115,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
             ObservedCluster observed = observeCluster();
             requirePresent(observed, nodeId);
             for (String shard : observed.shards()) {
-                Optional<String> voter = observed.voterOf(shard, nodeId);
-                if (voter.isPresent() && !observed.hasMajorityWithout(shard, voter.get(), observed.voterCount(shard))) {
-                    throw BrokerException.of(
-                            Reason.MAJORITY_AT_RISK,
-                            "without node '%s', the cluster would lose its majority: too few of the %d voters are reachable; bring them back first"
-                                    .formatted(nodeId, observed.voterCount(shard)));
-                }
+                requireMajorityWithout(observed, shard, nodeId, observed.voterCount(shard));
             }
             if (observed.present().stream()
                     .filter(node -> !node.nodeId().equals(nodeId))
@@ -164,8 +161,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
             Map<String, String> replicas = new TreeMap<>();
             for (String shard : observed.shards()) {
                 observed.replicaOf(shard, nodeId).ifPresent(replica -> replicas.put(shard, replica));
-                observed.voterOf(shard, nodeId)
-                        .ifPresent(voter -> requireMajorityWithout(observed, shard, voter, nodeId));
+                requireMajorityWithout(observed, shard, nodeId, observed.voterCount(shard) - 1);
             }
             replicas.forEach(this::remove);
             ObservedCluster after = awaitCondition(
@@ -181,13 +177,27 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
         });
     }
 
-    private static void requireMajorityWithout(ObservedCluster observed, String shard, String voter, String nodeId) {
-        int left = observed.voterCount(shard) - 1;
-        if (left == 0 || !observed.hasMajorityWithout(shard, voter, left)) {
+    /**
+     * Requires that enough other voters soon store all that the leader has now.
+     *
+     * @param votersThen the number of voters after the planned change
+     */
+    private void requireMajorityWithout(ObservedCluster observed, String shard, String nodeId, int votersThen) {
+        if (observed.voterOf(shard, nodeId).isEmpty()) {
+            return;
+        }
+        long index = observed.shard(shard).orElseThrow().end().index();
+        Function<ObservedCluster, List<String>> others = cluster -> cluster.votersKeepingUp(shard, index).stream()
+                .map(ClusterIdentity::nodeOf)
+                .filter(node -> !node.equals(nodeId))
+                .toList();
+        Predicate<ObservedCluster> isSafe = cluster -> others.apply(cluster).size() > votersThen / 2;
+        ObservedCluster last = pollUntil(observed, isSafe, CATCH_UP_TIMEOUT);
+        if (!isSafe.test(last)) {
             throw BrokerException.of(
                     Reason.MAJORITY_AT_RISK,
-                    "without node '%s', %d voters would be left, and too few of them are reachable to form a majority; add or bring back other nodes first"
-                            .formatted(nodeId, left));
+                    "without node '%s', shard %s would lose its majority: it needs %d other voters that are reachable and keep up, but has %s; repair, start or add other nodes first"
+                            .formatted(nodeId, shard, votersThen / 2 + 1, others.apply(last)));
         }
     }
 
@@ -239,7 +249,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
             }
             if (!next.isFit()) {
                 throw notReady(
-                        "node '%s' has a full disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
+                        "node '%s' has a full or slow disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
                                 .formatted(nodeId));
             }
             if (!leader(observed, shard).nodeId().equals(nodeId)) {
@@ -326,18 +336,23 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     /** Polls the cluster until the condition holds. Throws with the given message after a timeout. */
     private ObservedCluster awaitCondition(Predicate<ObservedCluster> condition, String timeoutMessage) {
-        long end = System.nanoTime() + COMMIT_TIMEOUT.toNanos();
-        while (true) {
-            ObservedCluster observed = observeCluster();
-            if (condition.test(observed)) {
-                return observed;
-            }
-            if (System.nanoTime() - end > 0) {
-                throw BrokerException.of(
-                        Reason.OUTCOME_UNKNOWN, timeoutMessage + "; describe the cluster to check the outcome");
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        ObservedCluster observed = pollUntil(observeCluster(), condition, COMMIT_TIMEOUT);
+        if (!condition.test(observed)) {
+            throw BrokerException.of(
+                    Reason.OUTCOME_UNKNOWN, timeoutMessage + "; describe the cluster to check the outcome");
         }
+        return observed;
+    }
+
+    /** Returns the first observation that meets the condition, or the last one before the timeout. */
+    private ObservedCluster pollUntil(ObservedCluster first, Predicate<ObservedCluster> condition, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        ObservedCluster observed = first;
+        while (!condition.test(observed) && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            observed = observeCluster();
+        }
+        return observed;
     }
 
     private void ask(String nodeId, NodeRequest request, Duration timeout) {

@@ -1,10 +1,12 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.node.ReplicaMaintenance.Availability;
 import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.file.FsyncLatency;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.tls.LiveCertificates;
@@ -51,6 +53,7 @@ final class ClusterMaintenance {
     private final LeaderCoordinator coordinator;
     private final VoterCoordinator voters;
     private final RemovalDetector removal;
+    private final PeerStates peerStates;
 
     /** The peer ids of the other nodes that were reachable in the previous step. */
     private Set<String> previouslyReachable = Set.of();
@@ -69,6 +72,7 @@ final class ClusterMaintenance {
     private volatile String problem = "";
     private volatile String snapshotProblem = "";
     private volatile int presentNodes;
+    private volatile boolean isKeepingUp = true;
 
     ClusterMaintenance(
             ClusterConfig config,
@@ -92,11 +96,12 @@ final class ClusterMaintenance {
         this.identity = identity;
         this.coordinator = new LeaderCoordinator(peers, task, nanoClock);
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
+        this.peerStates = new PeerStates(peers, nanoClock);
         this.removal = new RemovalDetector(peers, nanoClock);
     }
 
     /** @param isStorageHealthy whether this node's storage is healthy enough for it to lead */
-    void step(boolean isStorageHealthy) throws IOException {
+    void step(boolean isStorageHealthy, FsyncLatency disk) throws IOException {
         // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
         boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isFetchingSnapshot);
         updateFitness(isStorageHealthy && !isBehind && shards.stream().allMatch(ReplicaMaintenance::isFit));
@@ -108,7 +113,7 @@ final class ClusterMaintenance {
             bootstrap(present);
         }
         if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
-            participate(present);
+            participate(present, disk);
         }
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
             problem = WAS_REMOVED;
@@ -171,7 +176,7 @@ final class ClusterMaintenance {
         identity = Optional.of(next);
     }
 
-    private void participate(List<NodeInfo> present) throws IOException {
+    private void participate(List<NodeInfo> present, FsyncLatency disk) throws IOException {
         ClusterIdentity current = identity.orElseThrow();
         if (!ratis.isStarted()) {
             ratis.start(current.cluster());
@@ -195,16 +200,20 @@ final class ClusterMaintenance {
         if (removal.isRemoved()) {
             leave();
         } else {
-            participate(current, members);
+            participate(current, members, disk);
         }
     }
 
-    private void participate(ClusterIdentity current, List<NodeInfo> members) throws IOException {
+    private void participate(ClusterIdentity current, List<NodeInfo> members, FsyncLatency disk) throws IOException {
         problem = "";
+        List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         Map<String, ShardStatus> open = new TreeMap<>();
         for (ReplicaMaintenance shard : shards) {
-            shard.step(self, members, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
+            shard.step(self, members, others, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
         }
+        boolean isLagging = shards.stream().anyMatch(ReplicaMaintenance::isLagging);
+        shards.forEach(shard -> shard.setNodeLagging(isLagging));
+        isKeepingUp = !disk.isHung() && shards.stream().allMatch(ReplicaMaintenance::isFit);
         boolean isMember = current.standing() == Standing.MEMBER;
         removal.step(self, members, shardsWithoutLeader(open, isMember));
         if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
@@ -218,6 +227,7 @@ final class ClusterMaintenance {
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
                 .toList();
         connect(replicaNodes);
+        coordinator.setBalancing(!disk.wasRecentlySlow());
         coordinator.step(self.nodeId(), replicaNodes, open);
         voters.step(self.nodeId(), replicaNodes, open);
     }
@@ -304,6 +314,20 @@ final class ClusterMaintenance {
 
     boolean isMember() {
         return identity.filter(known -> known.standing() == Standing.MEMBER).isPresent();
+    }
+
+    boolean isKeepingUp() {
+        return isKeepingUp;
+    }
+
+    /** A shard without a leader affects all nodes alike. It leaves them ready, so that clients reach the other shards. */
+    boolean isReady() {
+        List<Availability> all =
+                shards.stream().map(ReplicaMaintenance::availability).toList();
+        return problem.isEmpty()
+                && snapshotProblem.isEmpty()
+                && all.contains(Availability.SERVING)
+                && !all.contains(Availability.REPLICA_DOWN);
     }
 
     /** Returns distinct descriptions of the problems that keep this node from participating in the cluster. */

@@ -26,6 +26,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.file.FsyncLatency;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.DataDirectory;
@@ -309,7 +310,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     /** The task reports only a hanging step. A failed one makes the node unready, because Raft may not be running. */
     private void step() {
         try {
-            maintenance.step(isStorageHealthy());
+            maintenance.step(isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
             shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
         } catch (IOException | RuntimeException e) {
             maintenance.failed(e);
@@ -403,7 +404,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
                     Optional.ofNullable(current).map(BrokerStatus::delivery),
                     Optional.ofNullable(current).map(BrokerStatus::resources),
                     current == null ? problems() : current.health().problems(),
-                    shardStates());
+                    shardStates(),
+                    Optional.ofNullable(current).map(node -> node.fsyncLatency().worst()),
+                    maintenance != null && maintenance.isKeepingUp());
         }
 
         @Override
@@ -532,6 +535,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
         ClusterMaintenance current = maintenance;
         return current == null ? List.of("this node is connecting to its cluster") : current.problems();
+    }
+
+    @Override
+    public boolean isReady() {
+        return refusal.isEmpty() && maintenance != null && maintenance.isReady();
     }
 
     @Override

@@ -54,6 +54,8 @@ final class LeaderCoordinator {
     /** The request history by shard name. */
     private final Map<String, RequestHistory> requestHistories = new HashMap<>();
 
+    private boolean isBalancing = true;
+
     /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
     private static final class RequestHistory {
 
@@ -76,6 +78,11 @@ final class LeaderCoordinator {
         this.nanoClock = nanoClock;
     }
 
+    /** Sets whether healthy leaders may be moved. On slow disks that is not worth it, because each vote needs an fsync. */
+    void setBalancing(boolean balancing) {
+        isBalancing = balancing;
+    }
+
     /**
      * Requests any leader changes that are needed. Skips shards without a reachable majority.
      *
@@ -86,14 +93,14 @@ final class LeaderCoordinator {
         if (!isCoordinator(self, present)) {
             return;
         }
+        Set<String> reachable = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         List<ShardReplicas> withMajority = shards.entrySet().stream()
-                .filter(shard -> isMajority(voters(present, shard.getValue()), shard.getValue()))
+                .filter(shard -> shard.getValue().isMajority(reachable))
                 .map(shard -> new ShardReplicas(
                         shard.getKey(),
                         new TreeSet<>(shard.getValue().voters()),
                         shard.getValue().leader()))
                 .toList();
-        Set<String> reachable = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         Set<String> unfit = present.stream()
                 .filter(node -> !node.mayLead())
                 .map(NodeInfo::peerId)
@@ -105,10 +112,6 @@ final class LeaderCoordinator {
 
     static boolean isCoordinator(String self, List<NodeInfo> present) {
         return !present.isEmpty() && present.get(0).nodeId().equals(self);
-    }
-
-    private static boolean isMajority(List<NodeInfo> voters, ShardStatus shard) {
-        return voters.size() > shard.voters().size() / 2;
     }
 
     private static List<NodeInfo> voters(List<NodeInfo> present, ShardStatus shard) {
@@ -133,11 +136,11 @@ final class LeaderCoordinator {
         if (now - history.handoverNanos < HANDOVER_INTERVAL.toNanos()) {
             return;
         }
-        history.handoverNanos = now;
         present.stream()
-                .filter(node -> node.peerId().equals(leader))
+                .filter(node -> node.peerId().equals(leader) && (isBalancing || !node.mayLead()))
                 .findFirst()
                 .ifPresent(node -> {
+                    history.handoverNanos = now;
                     LOG.log(
                             Level.INFO,
                             "Asking node {0} to transfer leadership of shard {1} to {2}",

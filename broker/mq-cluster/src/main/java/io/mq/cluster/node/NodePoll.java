@@ -26,17 +26,27 @@ final class NodePoll {
     /** Sends the request and waits for the responses. Nodes that time out or send an invalid response are omitted. */
     static <T> Map<NodeInfo, T> of(
             Peers peers, Collection<NodeInfo> nodes, NodeRequest nodeRequest, Duration timeout, Decoder<T> decoder) {
-        byte[] request = nodeRequest.encoded();
-        Map<NodeInfo, CompletableFuture<byte[]>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, peers.ask(node.nodeId(), request, timeout)));
+        Map<NodeInfo, CompletableFuture<T>> pending = new LinkedHashMap<>();
+        nodes.forEach(node -> pending.put(node, ask(peers, node, nodeRequest, timeout, decoder)));
         Map<NodeInfo, T> answers = new LinkedHashMap<>();
         pending.forEach((node, answer) -> {
             try {
-                answers.put(node, decoder.decode(answer.join()));
-            } catch (CompletionException | IOException e) {
+                answers.put(node, answer.join());
+            } catch (CompletionException e) {
                 LOG.log(Level.DEBUG, "A node did not respond", e);
             }
         });
         return answers;
+    }
+
+    static <T> CompletableFuture<T> ask(
+            Peers peers, NodeInfo node, NodeRequest request, Duration timeout, Decoder<T> decoder) {
+        return peers.ask(node.nodeId(), request.encoded(), timeout).thenApply(answer -> {
+            try {
+                return decoder.decode(answer);
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        });
     }
 }

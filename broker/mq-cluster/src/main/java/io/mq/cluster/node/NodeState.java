@@ -6,6 +6,7 @@ import io.mq.core.cluster.NodeResources;
 import io.mq.core.message.ModifiedUtf8;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import java.util.TreeMap;
  * @param resources the uptime and memory; likewise empty for an old version
  * @param problems descriptions of the node's problems, for the operator
  * @param shards the status of each of the node's replicas, by shard name
+ * @param worstFsync the node's longest recent fsync; empty for an old version
+ * @param isKeepingUp whether the node's replicas run and do not lag; true for an old version
  */
 record NodeState(
         String version,
@@ -28,7 +31,9 @@ record NodeState(
         Optional<Delivery> delivery,
         Optional<NodeResources> resources,
         List<String> problems,
-        Map<String, ShardStatus> shards) {
+        Map<String, ShardStatus> shards,
+        Optional<Duration> worstFsync,
+        boolean isKeepingUp) {
 
     Optional<ShardStatus> shard(String name) {
         return Optional.ofNullable(shards.get(name));
@@ -52,6 +57,8 @@ record NodeState(
                 out.writeLong(delivery.get().messagesPerSecond());
                 if (resources.isPresent()) {
                     resources.get().writeTo(out);
+                    out.writeLong(worstFsync.orElseThrow().toNanos());
+                    out.writeBoolean(isKeepingUp);
                 }
             }
         });
@@ -73,6 +80,9 @@ record NodeState(
                 in.available() == 0 ? Optional.empty() : Optional.of(new Delivery(in.readInt(), in.readLong()));
         Optional<NodeResources> resources =
                 in.available() == 0 ? Optional.empty() : Optional.of(NodeResources.read(in));
-        return new NodeState(version, usableDiskBytes, delivery, resources, problems, shards);
+        Optional<Duration> worstFsync =
+                in.available() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(in.readLong()));
+        boolean isKeepingUp = in.available() == 0 || in.readBoolean();
+        return new NodeState(version, usableDiskBytes, delivery, resources, problems, shards, worstFsync, isKeepingUp);
     }
 }

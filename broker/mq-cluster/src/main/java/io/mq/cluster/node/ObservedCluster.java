@@ -90,16 +90,15 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
                 .findFirst();
     }
 
-    /**
-     * Returns whether the shard would still have a majority without the replica {@code peerId}. Counts the other voters
-     * that responded, and checks that they exceed half of {@code votersThen}, the number of voters after the planned
-     * change.
-     */
-    boolean hasMajorityWithout(String shard, String peerId, int votersThen) {
-        long answering = states.keySet().stream()
-                .filter(node -> !node.peerId().equals(peerId) && voters(shard).contains(node.peerId()))
-                .count();
-        return answering > votersThen / 2;
+    /** Returns the voters that respond, report that they keep up, and have stored the entry at {@code index}. */
+    List<String> votersKeepingUp(String shard, long index) {
+        Optional<ShardStatus> atLeader = shard(shard).filter(ShardStatus::isLeading);
+        return states.keySet().stream()
+                .filter(node -> states.get(node).isKeepingUp())
+                .map(NodeInfo::peerId)
+                .filter(voters(shard)::contains)
+                .filter(peer -> atLeader.isEmpty() || atLeader.get().storedIndex(peer) >= index)
+                .toList();
     }
 
     List<String> votingNodes(String shard) {

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.node.PeerStates.Sample;
 import io.mq.cluster.ratis.ShardReplica.Progress;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Role;
@@ -41,20 +42,26 @@ final class ReplicaMaintenance {
     /** How long a leader's in-flight messages may keep arriving after the leader has left the JGroups view. */
     private static final Duration IN_FLIGHT_GRACE = Duration.ofMillis(100);
 
+    /** How long an unhealthy leader leaves its replacement to the coordinator. Two candidates would split the vote. */
+    private static final Duration SUCCESSOR_DELAY = Duration.ofSeconds(1);
+
     private static final String LOG_HAS_ENDED =
             "this node has stopped replicating, because its Raft log failed or it is no longer a member; restart it when its disk is healthy; empty its data directory only if that fails and a majority of the nodes is healthy";
 
     private static final String CATCHING_UP =
             "this node is catching up on messages that were published while it was offline";
 
+    private static final String NO_RAFT_TRAFFIC =
+            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach the Raft port, %s";
     private static final String STALLED =
-            "the replica of shard %s has stalled: it has applied entry %d and does not apply the committed entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
+            "the replica of shard %s has stalled: it has applied entry %d and does not store or apply the entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
 
     private final ShardComponents components;
     private final Peers peers;
     private final LongSupplier nanoClock;
-    private final ApplyStallDetector stall;
+    private final ReplicaStallDetector stall;
     private final FullDiskRecovery fullDisk;
+    private final LagDetector lag;
 
     /** The addresses of all members seen since startup, by peer id. */
     private final Map<String, NodeAddresses> knownAddresses = new HashMap<>();
@@ -85,6 +92,19 @@ final class ReplicaMaintenance {
 
     private boolean isStalled;
 
+    /** When this replica last had no need for a successor. */
+    private long successorNanos;
+
+    /** Whether this replica serves, or why it does not. */
+    enum Availability {
+        SERVING,
+        /** The shard has no leader, so clients would fare no better at another node. */
+        SHARD_DOWN,
+        REPLICA_DOWN
+    }
+
+    private volatile Availability availability = Availability.REPLICA_DOWN;
+
     private volatile String problem = "";
     private volatile long term = -1;
     private volatile Role role = Role.ABSENT;
@@ -94,9 +114,11 @@ final class ReplicaMaintenance {
         this.components = components;
         this.peers = peers;
         this.nanoClock = nanoClock;
-        this.stall = new ApplyStallDetector(nanoClock);
+        this.stall = new ReplicaStallDetector(nanoClock);
         this.fullDisk = new FullDiskRecovery(components, nanoClock);
+        this.lag = new LagDetector(components.shard());
         this.votingNanos = nanoClock.getAsLong();
+        this.successorNanos = votingNanos;
     }
 
     String shard() {
@@ -127,9 +149,11 @@ final class ReplicaMaintenance {
      * Runs one maintenance step.
      *
      * @param members the reachable nodes of this cluster
-     * @return the shard's status as this replica sees it, or empty if the Raft log is closed
+     * @param others the states of the other members
+     * @return the shard's status as this node knows it, or empty if the Raft log is closed
      */
-    Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, Standing standing) throws IOException {
+    Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, List<Sample> others, Standing standing)
+            throws IOException {
         if (fullDisk.step()) {
             isUpToDate = false;
             return closed(FullDiskRecovery.PROBLEM);
@@ -149,15 +173,35 @@ final class ReplicaMaintenance {
         components.checksums().step(self, members, status.replicas());
         Optional<String> whyStalled = whyStalled();
         isStalled = whyStalled.isPresent();
-        whyUnfit = whyStalled.or(components.checksums()::whyDiverged);
-        refresh(self, members, status);
-        if (!isFit() && status.roleOf(self.peerId()) == Role.LEADER) {
-            askForSuccessor(self, members, status);
+        lag.step(self.peerId(), status, others);
+        whyUnfit = whyStalled.or(components.checksums()::whyDiverged).or(lag::whyLagging);
+        Optional<ShardStatus> atLeader = PeerStates.ofLeader(others, shard(), status.term())
+                .flatMap(leader -> leader.state().shard(shard()));
+        // A replica with a stalled disk cannot learn the new leader from Ratis, but must point its clients there.
+        ShardStatus known = isLagging() ? atLeader.map(status::withLeaderOf).orElse(status) : status;
+        updateAvailability(self, members, known, atLeader.isPresent());
+        updateLeader(self, members, known);
+        long now = nanoClock.getAsLong();
+        if (isFit() || known.roleOf(self.peerId()) != Role.LEADER) {
+            successorNanos = now;
+        } else if (now - successorNanos >= SUCCESSOR_DELAY.toNanos()) {
+            askForSuccessor(self, members, known);
         }
-        return Optional.of(status);
+        return Optional.of(known);
+    }
+
+    boolean isLagging() {
+        return isStalled || lag.whyLagging().isPresent();
+    }
+
+    /** Stops or resumes serving clients from this replica while another node leads. */
+    void setNodeLagging(boolean isLagging) {
+        components.leadership().setLagging(isLagging);
+        components.replica().setLagging(isLagging);
     }
 
     private Optional<ShardStatus> closed(String why) {
+        availability = Availability.REPLICA_DOWN;
         problem = why;
         whyUnfit = Optional.of(why);
         clearLeader();
@@ -245,25 +289,44 @@ final class ReplicaMaintenance {
         }
     }
 
-    private void refresh(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
-        members.forEach(member -> knownAddresses.put(member.peerId(), member.addresses()));
-        Optional<NodeAddresses> leader = status.leader().isEmpty()
-                ? Optional.empty()
-                : addressesOf(status.leader().get(), status.term(), members);
+    /** @param isLedElsewhere whether another node reports that it leads the shard */
+    private void updateAvailability(NodeInfo self, List<NodeInfo> members, ShardStatus status, boolean isLedElsewhere)
+            throws IOException {
+        Availability next = Availability.REPLICA_DOWN;
         if (whyUnfit.isPresent()) {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
-            problem = whyNoLeader(status, members.stream().map(NodeInfo::peerId).toList());
+            List<String> reachable = members.stream().map(NodeInfo::peerId).toList();
+            problem = isLedElsewhere
+                    ? NO_RAFT_TRAFFIC.formatted(shard(), self.raftAddress())
+                    : "shard %s: %s".formatted(shard(), whyNoLeader(status, reachable));
+            // A replica that has just started must catch up first, unless no leader can be elected.
+            if (!isLedElsewhere && (isUpToDate || !status.isMajority(reachable))) {
+                next = Availability.SHARD_DOWN;
+            }
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node is fetching the cluster's data before it becomes a member";
         } else {
             isUpToDate = isUpToDate || components.replica().isUpToDate();
             problem = isUpToDate ? "" : CATCHING_UP;
+            next = isUpToDate ? Availability.SERVING : next;
         }
+        availability = next;
+    }
+
+    private void updateLeader(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
+        members.forEach(member -> knownAddresses.put(member.peerId(), member.addresses()));
+        // Between this node's election and its first commit, calls wait as if there were no leader.
+        Optional<NodeAddresses> leader = status.leader().isEmpty() || status.roleOf(self.peerId()) == Role.LEADER
+                ? Optional.empty()
+                : addressesOf(status.leader().get(), status.term(), members);
         if (term >= 0 && status.term() > term) {
             elections.incrementAndGet();
         }
         term = status.term();
+        if (role != Role.LEADER && status.roleOf(self.peerId()) == Role.LEADER) {
+            LOG.log(Level.INFO, "Shard {0}, term {1}: {2} was elected", shard(), Long.toString(term), self.peerId());
+        }
         role = status.roleOf(self.peerId());
         boolean isBarred = isDivergedLeader(status);
         if (components.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
@@ -272,7 +335,9 @@ final class ReplicaMaintenance {
                     "Shard {0}, term {1}: {2} leads",
                     shard(),
                     Long.toString(term),
-                    status.leader().orElse("nobody"));
+                    status.leader()
+                            .filter(peer -> status.isLeading() || leader.isPresent())
+                            .orElse("nobody"));
         }
     }
 
@@ -303,9 +368,7 @@ final class ReplicaMaintenance {
 
     /** Mentions recovery only without a majority, because it can lose data. */
     static String whyNoLeader(ShardStatus status, List<String> reachablePeers) {
-        long reachable =
-                status.voters().stream().filter(reachablePeers::contains).count();
-        return reachable > status.voters().size() / 2
+        return status.isMajority(reachablePeers)
                 ? "this node knows of no leader: an election is in progress. If it does not end, check that a majority of %s can reach each other"
                         .formatted(nodes(status))
                 : "this node knows of no leader: fewer than a majority of %s are reachable. Start the missing nodes; only if their data is lost for good, stop this node and run 'mq recover --data-dir DIR'"
@@ -326,6 +389,10 @@ final class ReplicaMaintenance {
     /** Returns the problem that keeps this node from participating in the shard, or an empty string. */
     String problem() {
         return problem;
+    }
+
+    Availability availability() {
+        return availability;
     }
 
     /** Returns whether this node is fetching a snapshot of the shard. */

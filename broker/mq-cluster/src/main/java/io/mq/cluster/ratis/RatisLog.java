@@ -76,6 +76,10 @@ final class RatisLog implements RaftLog {
         return stateMachine;
     }
 
+    SentProposals sent() {
+        return sent;
+    }
+
     /** Records that Ratis is about to close this log and then reopen it. */
     void reopening() {
         stateMachine.closing();

@@ -25,6 +25,9 @@ final class SentProposals {
     /** Whether new proposals are rejected. See {@link #suspend}. */
     private volatile boolean isSuspended;
 
+    /** Like {@link #isSuspended}, for a cause that can overlap with a snapshot. */
+    private volatile boolean isLagging;
+
     private record Sent(ProposalMessage proposed, String leader) {}
 
     ClientId self() {
@@ -34,8 +37,8 @@ final class SentProposals {
     /** Registers a proposal. Returns true if it may be sent, or false if it has been rejected. */
     boolean put(long call, ProposalMessage proposed, String leader) {
         sent.put(call, new Sent(proposed, leader));
-        // Read the flag only once. Otherwise a concurrent change could let a rejected proposal be sent.
-        boolean isRefused = isSuspended;
+        // Read the flags only once. Otherwise a concurrent change could let a rejected proposal be sent.
+        boolean isRefused = isSuspended || isLagging;
         if (isRefused) {
             end(call, ProposalOutcome.NOT_READY, null);
         }
@@ -51,6 +54,17 @@ final class SentProposals {
      */
     void suspend(String why) {
         isSuspended = true;
+        failPending(why);
+    }
+
+    void setLagging(boolean lagging) {
+        isLagging = lagging;
+        if (lagging) {
+            failPending("this node lags behind the others");
+        }
+    }
+
+    private void failPending(String why) {
         sent.keySet().forEach(call -> end(call, ProposalOutcome.UNKNOWN, new IOException(why)));
     }
 

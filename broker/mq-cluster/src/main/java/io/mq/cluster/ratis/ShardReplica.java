@@ -269,13 +269,22 @@ public final class ShardReplica {
                         .anyMatch(each -> each.getCommitIndex() - info.getLastAppliedIndex() <= LAG_ENTRIES_MAX);
     }
 
-    /** A replica's applied index and the commit index known to it. */
-    public record Progress(long appliedIndex, long commitIndex) {}
+    /** The last entries that a replica has applied, knows to be committed, has fsynced and has accepted. */
+    public record Progress(long appliedIndex, long commitIndex, long flushIndex, long lastIndex) {}
 
     public Progress progress() throws IOException {
         Division division = division();
+        TermIndex last = lastEntry(division);
         return new Progress(
-                division.getInfo().getLastAppliedIndex(), division.getRaftLog().getLastCommittedIndex());
+                division.getInfo().getLastAppliedIndex(),
+                division.getRaftLog().getLastCommittedIndex(),
+                division.getRaftLog().getFlushIndex(),
+                last == null ? -1 : last.getIndex());
+    }
+
+    /** While set, fails the proposals for other nodes' leaders, which complete only when this replica applies them. */
+    public void setLagging(boolean isLagging) {
+        node.log(shard).sent().setLagging(isLagging);
     }
 
     /**

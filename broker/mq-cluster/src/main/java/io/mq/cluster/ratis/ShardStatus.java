@@ -39,6 +39,19 @@ public record ShardStatus(
         return all;
     }
 
+    /** Returns this replica's status as a follower of the leader that reported {@code atLeader}. */
+    public ShardStatus withLeaderOf(ShardStatus atLeader) {
+        return new ShardStatus(
+                false,
+                atLeader.term,
+                atLeader.leader,
+                atLeader.voters,
+                atLeader.observers,
+                atLeader.isConfigurationCommitted,
+                end,
+                Map.of());
+    }
+
     /** Returns the role of a replica, assuming that its node is reachable. */
     public Role roleOf(String peerId) {
         if (leader.equals(Optional.of(peerId))) {
@@ -47,6 +60,21 @@ public record ShardStatus(
             return Role.FOLLOWER;
         }
         return observers.contains(peerId) ? Role.OBSERVER : Role.ABSENT;
+    }
+
+    /** Returns whether the replicas include a majority of the voters. */
+    public boolean isMajority(Collection<String> peers) {
+        return voters.stream().filter(peers::contains).count() > voters.size() / 2;
+    }
+
+    /** Returns the last index that this leader knows a replica to have, or -1. */
+    public long storedIndex(String peerId) {
+        return roleOf(peerId) == Role.LEADER ? end.index() : matchIndexes.getOrDefault(peerId, -1L);
+    }
+
+    /** Returns the last index that this leader knows a majority of the voters to have. */
+    public long majorityIndex() {
+        return voters.stream().mapToLong(this::storedIndex).sorted().toArray()[(voters.size() - 1) / 2];
     }
 
     /** Returns how many entries each follower is behind this leader. */

@@ -72,8 +72,7 @@ class LeaderCoordinatorTest {
                     ShardStatus shard =
                             new ShardStatus(false, 1, Optional.empty(), VOTERS, Set.of(), true, end, Map.of());
                     return CompletableFuture.completedFuture(
-                            new NodeState("1", 1, Optional.empty(), Optional.empty(), List.of(), Map.of("0", shard))
-                                    .encoded());
+                            NodeInfos.state(shard, Duration.ZERO).encoded());
                 }
                 asked.add(nodeId + " " + decoded);
                 return CompletableFuture.completedFuture(new byte[0]);
@@ -166,6 +165,18 @@ class LeaderCoordinatorTest {
                 .allSatisfy(each -> assertThat(each).startsWith("n2 HandOver"))
                 .anySatisfy(each -> assertThat(each).endsWith("peerId=n1.1]"))
                 .anySatisfy(each -> assertThat(each).endsWith("peerId=n3.1]"));
+    }
+
+    @Test
+    void withoutBalancingOnlyIneligibleLeadersAreMoved() {
+        Map<String, ShardStatus> shards = Map.of("0", status("n2.1", 1), "1", status("n2.1", 1));
+        coordinator.setBalancing(false);
+
+        coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n2")), shards);
+        assertThat(asked).isEmpty();
+
+        coordinator.step("n1", List.of(NodeInfos.of("n1"), NodeInfos.of("n2").withDraining(true)), shards);
+        assertThat(asked).hasSize(2);
     }
 
     @Test

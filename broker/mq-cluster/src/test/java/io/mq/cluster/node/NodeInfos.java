@@ -1,7 +1,11 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.command.FeatureLevels;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -9,6 +13,19 @@ import java.util.Set;
 public final class NodeInfos {
 
     private NodeInfos() {}
+
+    /** Returns the state of a node that has only shard 0. */
+    static NodeState state(ShardStatus shard, Duration worstFsync) {
+        return new NodeState(
+                "1",
+                1,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Map.of("0", shard),
+                Optional.of(worstFsync),
+                true);
+    }
 
     public static NodeInfo of(String nodeId) {
         return withLevels(nodeId, FeatureLevels.NEWEST, FeatureLevels.FIRST);

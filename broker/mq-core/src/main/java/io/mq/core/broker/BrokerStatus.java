@@ -5,6 +5,7 @@ import io.mq.core.broker.encryption.EncryptionStatus;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.repair.CorruptionReports;
+import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.broker.shard.Shards;
@@ -15,6 +16,8 @@ import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.cluster.NodeResources;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.Subscriptions;
+import io.mq.core.file.DiskProbe;
+import io.mq.core.file.FsyncLatency;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.DataDirectory;
@@ -64,6 +67,7 @@ public final class BrokerStatus {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     private volatile boolean isClosing;
+    private volatile Optional<DiskProbe> diskProbe = Optional.empty();
     private volatile List<InetSocketAddress> grpcAddresses = List.of();
 
     BrokerStatus(
@@ -102,6 +106,23 @@ public final class BrokerStatus {
                 memory.accounts().stream().map(NodeResources.ShareUsage::of).toList());
     }
 
+    /**
+     * Starts measuring the disk's latency. The caller closes the probe before the broker.
+     *
+     * @param threshold the fsync latency from which the disk is slow
+     */
+    public DiskProbe startDiskProbe(Duration threshold) {
+        DiskProbe probe = new DiskProbe(
+                directory.disk(), directory.diskProbe(), threshold, nanoClock, BrokerThreads.named("mq-disk-probe"));
+        diskProbe = Optional.of(probe);
+        probe.start();
+        return probe;
+    }
+
+    public FsyncLatency fsyncLatency() {
+        return diskProbe.map(DiskProbe::latency).orElse(FsyncLatency.NONE);
+    }
+
     void markClosing() {
         isClosing = true;
     }
@@ -117,17 +138,21 @@ public final class BrokerStatus {
             problems.add("shutting down");
         }
         diskSpace.problem().ifPresent(problems::add);
+        FsyncLatency latency = fsyncLatency();
+        latency.problem().ifPresent(problems::add);
         checkpointProblem(problems);
         problems.addAll(queues.problems());
         problems.addAll(shards.tasks().problems());
         corruptionReports.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
         EncryptionStatus encryption = encryption();
         problems.addAll(encryption.problems());
-        List<String> clusterProblems = membership.map(NodeMembership::problems).orElse(List.of());
-        problems.addAll(clusterProblems);
+        boolean isReadyInCluster = membership.map(NodeMembership::isReady).orElse(true);
+        membership.ifPresent(node -> problems.addAll(node.problems()));
         problemSources.forEach(source -> problems.addAll(source.get()));
         return new BrokerHealth(
-                isLive, isLive && !isClosing && !encryption.isAwaited() && clusterProblems.isEmpty(), problems);
+                isLive,
+                isLive && !isClosing && !encryption.isAwaited() && !latency.isHung() && isReadyInCluster,
+                problems);
     }
 
     /**

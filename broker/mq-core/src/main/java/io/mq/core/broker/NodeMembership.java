@@ -109,4 +109,9 @@ public interface NodeMembership {
 
     /** Returns the problems that keep this node from participating in the cluster, as messages for the operator. */
     List<String> problems();
+
+    /** Returns whether this node should get clients. That is possible despite a problem that affects only some shards. */
+    default boolean isReady() {
+        return problems().isEmpty();
+    }
 }

@@ -79,6 +79,7 @@ public final class Router {
     /** Returns whether this node accepts publishes even when it is not the catalog's leader. */
     private boolean acceptsPublishesAsFollower() {
         return shards.count() > 1
+                && !catalog.isLagging()
                 && membership.filter(NodeMembership::isMember).isPresent()
                 && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }

@@ -14,6 +14,7 @@ public class KnownLeadership implements Leadership {
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile State state = new State(false, Optional.empty());
+    private volatile boolean isLagging;
 
     /**
      * Records the current leader, and returns whether it has changed.
@@ -28,6 +29,18 @@ public class KnownLeadership implements Leadership {
         state = next;
         listeners.forEach(Runnable::run);
         return true;
+    }
+
+    public final void setLagging(boolean lagging) {
+        if (lagging != isLagging) {
+            isLagging = lagging;
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    @Override
+    public final boolean isLagging() {
+        return isLagging;
     }
 
     @Override

@@ -35,6 +35,11 @@ public interface Leadership {
     /** Returns the leader if it is another node. Returns empty if this node leads or no leader is known. */
     Optional<NodeAddresses> otherLeader();
 
+    /** Returns whether this node lags behind the others, so that it should leave all calls to the leaders. */
+    default boolean isLagging() {
+        return false;
+    }
+
     /**
      * Registers a listener that runs after each leadership change. It may run on any thread and must return quickly.
      */

@@ -54,6 +54,13 @@ public final class StorageSettings {
             Duration.ofDays(365),
             "Minimum time between the starts of two full scrubs.");
 
+    public static final Setting<Duration> SLOW_FSYNC = GROUP.duration(
+            "mq.storage.slow-fsync",
+            "1s",
+            Duration.ofMillis(100),
+            Duration.ofMinutes(1),
+            "The fsync latency from which the disk is reported as slow. A cluster node then gives up leadership if the other disks are much faster.");
+
     public static final Setting<Duration> CHECKPOINT_INTERVAL = GROUP.duration(
             "mq.checkpoint.interval",
             "10s",

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * than shard 0</td></tr>
  * <tr><td>{@code *.unfinished}</td><td>a {@link StartBlocker}</td></tr>
  * <tr><td>{@code tier-cache/}</td><td>segments downloaded from the object store; deleted at each start</td></tr>
+ * <tr><td>{@code disk-probe}</td><td>rewritten to measure the latency of the disk</td></tr>
  * <tr><td>{@code set-aside/}</td><td>files that {@code mq recover} has replaced</td></tr>
  * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
  * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
@@ -232,6 +233,10 @@ public final class DataDirectory implements Closeable {
 
     public Path reserve() {
         return root.resolve("reserve");
+    }
+
+    public Path diskProbe() {
+        return root.resolve("disk-probe");
     }
 
     public Path tierCache() {

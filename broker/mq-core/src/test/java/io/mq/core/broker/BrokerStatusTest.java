@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Records;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.DiskProbe;
+import io.mq.core.file.GatedDisk;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
 import java.io.IOException;
@@ -84,6 +86,29 @@ class BrokerStatusTest {
         fixture.restart();
         assertThat(health().isReady()).isTrue();
         assertThat(fixture.fetch("t", 0, 0)).startsWith("m0");
+    }
+
+    @Test
+    void hungFsyncMakesASingleNodeUnreadyUntilItReturns() throws IOException {
+        GatedDisk gated = new GatedDisk(new SimulatedDisk(), path -> path.endsWith("disk-probe"));
+        fixture.close();
+        fixture = new BrokerFixture(Path.of("/data/mq"), gated);
+        fixture.start();
+        gated.shut();
+        DiskProbe probe = fixture.broker().status().startDiskProbe(Duration.ofMillis(100));
+        try {
+            gated.awaitArrival();
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            assertThat(health().isReady()).isFalse();
+            assertThat(health().isLive()).isTrue();
+            assertThat(health().problems()).anyMatch(problem -> problem.startsWith("the disk is slow or has stalled"));
+
+            gated.open();
+            await().until(() -> health().isReady());
+        } finally {
+            gated.open();
+            probe.close();
+        }
     }
 
     @Test

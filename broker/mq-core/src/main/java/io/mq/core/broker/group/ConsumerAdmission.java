@@ -103,6 +103,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     boolean areReplicasCurrent() {
         long now = nanoClock.getAsLong();
         return shards.haveLevel(FeatureLevels.SCALE_OUT)
+                && !shards.catalog().leadership().isLagging()
                 && shards.all().stream()
                         .allMatch(shard ->
                                 shard.journal().isHealthy() && !shard.state().isStalled())

@@ -8,16 +8,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class ApplyStallDetectorTest {
+class ReplicaStallDetectorTest {
 
-    private static final long SECONDS = ApplyStallDetector.STALLED_AFTER.toSeconds();
+    private static final long SECONDS = ReplicaStallDetector.STALLED_AFTER.toSeconds();
 
     private final AtomicLong clock = new AtomicLong();
-    private final ApplyStallDetector watch = new ApplyStallDetector(clock::get);
+    private final ReplicaStallDetector watch = new ReplicaStallDetector(clock::get);
 
     private boolean isStalledAfter(long seconds, long applied, long committed) {
+        return isStalledAfter(seconds, new Progress(applied, committed, committed, committed));
+    }
+
+    private boolean isStalledAfter(long seconds, Progress progress) {
         clock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
-        return watch.isStalled(new Progress(applied, committed));
+        return watch.isStalled(progress);
     }
 
     @Test
@@ -31,6 +35,14 @@ class ApplyStallDetectorTest {
     void idleOrSlowReplicaIsNotStalled() {
         assertThat(LongStream.range(0, 2 * SECONDS)).noneMatch(second -> isStalledAfter(1, 3, 3));
         assertThat(LongStream.range(0, 2 * SECONDS)).noneMatch(second -> isStalledAfter(1, 3 + second, 1_000));
+    }
+
+    @Test
+    void replicaIsStalledWhenAcceptedEntriesAreNotFsynced() {
+        assertThat(LongStream.range(0, SECONDS)).noneMatch(second -> isStalledAfter(1, new Progress(3, 3, 3, 5)));
+
+        assertThat(isStalledAfter(1, new Progress(3, 3, 3, 5))).isTrue();
+        assertThat(isStalledAfter(1, new Progress(3, 3, 4, 5))).isFalse();
     }
 
     @Test

@@ -4,8 +4,8 @@ import io.mq.cluster.ratis.ShardReplica.Progress;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Detects a replica that has committed entries to apply but makes no progress. Confined to one thread. */
-final class ApplyStallDetector {
+/** Detects a replica that has entries to fsync or to apply but makes no progress. Confined to one thread. */
+final class ReplicaStallDetector {
 
     /**
      * The time without progress that counts as a stall. It is far longer than applying the largest entry takes on a
@@ -18,18 +18,20 @@ final class ApplyStallDetector {
 
     private final LongSupplier nanoClock;
 
-    private Progress last = new Progress(-1, -1);
+    private Progress last = new Progress(-1, -1, -1, -1);
     private long checkedNanos;
     private long waitedNanos;
 
-    ApplyStallDetector(LongSupplier nanoClock) {
+    ReplicaStallDetector(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
     /** Records the replica's progress and returns whether it has stalled. Call this several times a second. */
     boolean isStalled(Progress progress) {
         long now = nanoClock.getAsLong();
-        boolean isWaiting = last.commitIndex() > last.appliedIndex() && progress.appliedIndex() == last.appliedIndex();
+        boolean awaitsApply = last.commitIndex() > last.appliedIndex();
+        boolean awaitsFsync = last.lastIndex() > last.flushIndex() && progress.flushIndex() == last.flushIndex();
+        boolean isWaiting = (awaitsApply || awaitsFsync) && progress.appliedIndex() == last.appliedIndex();
         waitedNanos = isWaiting ? waitedNanos + Math.min(now - checkedNanos, INTERVAL_MAX.toNanos()) : 0;
         checkedNanos = now;
         last = progress;

@@ -1,0 +1,84 @@
+package io.mq.cluster.node;
+
+import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.file.FsyncLatency;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Polls the other nodes' states in the background. They tell this node what its own replicas cannot: Ratis learns of a
+ * new leader only after it has fsynced the new term, and a follower does not know how far the others have come.
+ *
+ * <p>Confined to one thread, and never waits for a response.
+ */
+final class PeerStates {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** The interval while this node's disk is slow, because clients then wait for its decision. */
+    private static final Duration URGENT_INTERVAL = Duration.ofMillis(200);
+
+    /** How long a response is awaited and then used. A busy node may take seconds to respond. */
+    private static final Duration LIFETIME = Duration.ofSeconds(5);
+
+    /**
+     * Another node's response.
+     *
+     * @param ownDisk this node's latency when it sent the request, for a comparison at the same moment
+     */
+    record Sample(String peerId, NodeState state, long askedNanos, FsyncLatency ownDisk) {}
+
+    private final Peers peers;
+    private final LongSupplier nanoClock;
+    private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+
+    /** At most one request per node is outstanding. */
+    private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
+
+    private long polledNanos;
+
+    PeerStates(Peers peers, LongSupplier nanoClock) {
+        this.peers = peers;
+        this.nanoClock = nanoClock;
+        this.polledNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
+    }
+
+    /** Sends the requests that are due, and returns the latest responses of the other reachable members. */
+    List<Sample> poll(NodeInfo self, List<NodeInfo> members, FsyncLatency ownDisk) {
+        long now = nanoClock.getAsLong();
+        if (now - polledNanos >= (ownDisk.isSlow() ? URGENT_INTERVAL : INTERVAL).toNanos()) {
+            polledNanos = now;
+            requests.values().removeIf(CompletableFuture::isDone);
+            members.stream()
+                    .filter(node -> !node.peerId().equals(self.peerId()) && !requests.containsKey(node.peerId()))
+                    .forEach(node -> requests.put(node.peerId(), ask(node, now, ownDisk)));
+        }
+        samples.keySet().retainAll(members.stream().map(NodeInfo::peerId).toList());
+        samples.values().removeIf(sample -> now - sample.askedNanos > LIFETIME.toNanos());
+        return List.copyOf(samples.values());
+    }
+
+    private CompletableFuture<Void> ask(NodeInfo node, long now, FsyncLatency ownDisk) {
+        return NodePoll.ask(peers, node, new NodeRequest.AskState(), LIFETIME, NodeState::decode)
+                .thenAccept(state -> samples.put(node.peerId(), new Sample(node.peerId(), state, now, ownDisk)));
+    }
+
+    /** Returns the response of the node that leads a shard, unless its term is older than {@code termMin}. */
+    static Optional<Sample> ofLeader(List<Sample> samples, String shard, long termMin) {
+        return samples.stream()
+                .filter(sample -> sample.state
+                        .shard(shard)
+                        .filter(ShardStatus::isLeading)
+                        .filter(status -> status.term() >= termMin)
+                        .isPresent())
+                .max(Comparator.comparingLong(
+                        sample -> sample.state.shards().get(shard).term()));
+    }
+}
