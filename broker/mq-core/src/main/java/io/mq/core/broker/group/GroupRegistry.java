@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.shard.CatalogReconciler;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
@@ -11,8 +12,10 @@ import io.mq.core.state.group.GroupRecords;
 import io.mq.core.task.BackgroundTask;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores a {@code GroupRecord} (name, kind and creation time) in the catalog shard for each new consumer group, and
@@ -25,6 +28,7 @@ public final class GroupRegistry {
     private final Shards shards;
     private final InstantSource clock;
     private final BackgroundTask progress;
+    private final CatalogReconciler<Command<Boolean>> reconciler;
 
     /** The records of the groups that had no offsets during the previous sweep. Accessed only by {@link #sweep}. */
     private Set<GroupRecord> emptyBefore = Set.of();
@@ -33,6 +37,7 @@ public final class GroupRegistry {
         this.shards = shards;
         this.clock = clock;
         this.progress = shards.tasks().add("the records of groups cannot be updated");
+        this.reconciler = new CatalogReconciler<>(shards, progress, this::missedCommands, this::submit);
     }
 
     /**
@@ -48,19 +53,22 @@ public final class GroupRegistry {
 
     /**
      * Updates the shards that this node leads, so that their group records match the catalog's. Must be called
-     * periodically.
+     * periodically, by one thread at a time.
      */
     public void propagate() {
-        GroupRecords wanted = shards.catalog().state().groups();
-        for (Shard shard : shards.others()) {
-            if (shard.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT)) {
-                GroupRecords known = shard.state().groups();
-                known.all().filter(group -> !wanted.contains(group)).forEach(group -> delete(shard, group));
-                wanted.all()
-                        .filter(group -> !known.contains(group))
-                        .forEach(group -> submit(shard, new PutGroupRecordCommand(group)));
-            }
+        shards.others().stream().filter(shard -> shard.leadership().isLeading()).forEach(reconciler::reconcile);
+    }
+
+    private List<Command<Boolean>> missedCommands(Shard shard) {
+        if (!shards.haveLevel(FeatureLevels.SCALE_OUT)) {
+            return List.of();
         }
+        GroupRecords wanted = shards.catalog().state().groups();
+        GroupRecords known = shard.state().groups();
+        return Stream.<Command<Boolean>>concat(
+                        known.all().filter(group -> !wanted.contains(group)).map(GroupRegistry::deletion),
+                        wanted.all().filter(group -> !known.contains(group)).map(PutGroupRecordCommand::new))
+                .toList();
     }
 
     /**
@@ -78,12 +86,12 @@ public final class GroupRegistry {
                 .all()
                 .filter(group -> canSweep && !shards.state().hasGroup(group.name()))
                 .collect(Collectors.toSet());
-        empty.stream().filter(emptyBefore::contains).forEach(group -> delete(catalog, group));
+        empty.stream().filter(emptyBefore::contains).forEach(group -> submit(catalog, deletion(group)));
         emptyBefore = empty;
     }
 
-    private void delete(Shard shard, GroupRecord group) {
-        submit(shard, new DeleteGroupRecordCommand(group.name(), group.createdAt()));
+    private static Command<Boolean> deletion(GroupRecord group) {
+        return new DeleteGroupRecordCommand(group.name(), group.createdAt());
     }
 
     private void submit(Shard shard, Command<Boolean> command) {

@@ -1,5 +1,6 @@
 package io.mq.core.broker.topic;
 
+import io.mq.core.broker.shard.CatalogReconciler;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.FeatureLevels;
@@ -22,12 +23,16 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class TopicPropagator {
 
+    private record Difference(Topic topic, Optional<Topic> copy) {}
+
     private final Shards shards;
     private final BackgroundTask task;
+    private final CatalogReconciler<Difference> reconciler;
 
     public TopicPropagator(Shards shards) {
         this.shards = shards;
         this.task = shards.tasks().add("a change of a topic does not reach all shards");
+        this.reconciler = new CatalogReconciler<>(shards, task, this::differences, this::repair);
     }
 
     /** Copies a created or altered topic to the other shards. The future completes when all of them have applied it. */
@@ -69,19 +74,27 @@ public final class TopicPropagator {
         task.repeat(scheduler, interval, this::reconcile);
     }
 
-    private void reconcile() {
+    void reconcile() {
         shards.others().stream().filter(shard -> shard.leadership().isLeading()).forEach(this::reconcile);
     }
 
     private void reconcile(Shard shard) {
-        for (Topic topic : shards.catalog().state().catalog().topics()) {
-            if (topic.shards() > 1 && differs(shard.state().catalog().find(topic.id()), topic)) {
-                task.start(item(topic, shard), () -> put(shard, topic));
-            }
-        }
+        reconciler.reconcile(shard);
         shard.state().catalog().topics().stream()
                 .filter(topic -> isUnknown(topic.id()))
                 .forEach(topic -> deleteIfDeletedInCatalog(shard, topic));
+    }
+
+    private List<Difference> differences(Shard shard) {
+        return shards.catalog().state().catalog().topics().stream()
+                .filter(topic -> topic.shards() > 1)
+                .map(topic -> new Difference(topic, shard.state().catalog().find(topic.id())))
+                .filter(each -> differs(each.copy(), each.topic()))
+                .toList();
+    }
+
+    private void repair(Shard shard, Difference difference) {
+        task.start(item(difference.topic(), shard), () -> put(shard, difference.topic()));
     }
 
     private boolean isUnknown(int topicId) {

@@ -29,7 +29,7 @@ class GroupRegistryTest {
     private final ShardDataFixture other = ShardDataFixture.ofShard(1);
     private final Shards shards = new Shards(
             List.of(new Shard(0, catalog.data(), Leadership.ALONE), new Shard(1, other.data(), Leadership.ALONE)),
-            true);
+            false);
     private final GroupRegistry registry = new GroupRegistry(shards, InstantSource.fixed(ShardDataFixture.NOW));
 
     @AfterEach
