@@ -215,6 +215,14 @@ groups:
           summary: "{{ $labels.instance }} sees only {{ $value }} of the nodes that run"
           description: Look at the network between the nodes.
 
+      - alert: MqClockSkew
+        expr: abs(mq_clock_skew_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.instance }} differs from the cluster time by {{ $value | humanizeDuration }}
+          description: Synchronize the clocks. If a majority of them is wrong, messages can be deleted early.
+
       - alert: MqReplicaAbsent
         expr: mq_shard_role{role="absent"} == 1
         for: 10m

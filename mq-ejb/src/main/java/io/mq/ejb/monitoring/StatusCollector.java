@@ -23,7 +23,6 @@ import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,11 @@ final class StatusCollector implements MultiCollector {
         addTopics(all);
         addGroups(all);
         addConnections(all);
-        all.addAll(BackupMetricSnapshots.of(broker.snapshots().status(), Instant.now()));
+        all.addAll(BackupMetricSnapshots.of(broker.snapshots().status(), broker.clock().latest().instant()));
+        all.add(gauge(
+                "mq_clock_skew_seconds",
+                "How far this node's system clock is ahead of the cluster time; negative if it is behind.",
+                broker.clock().skew().toMillis() / 1000.0));
         broker.status().cluster().ifPresent(cluster -> ClusterMetricSnapshots.add(cluster, all));
         return new MetricSnapshots(all);
     }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -51,6 +52,7 @@ final class LocalCluster implements Closeable {
     record Node(ClusterNode clusterNode, Broker broker, BrokerMetrics metrics) {}
 
     private final Map<String, String> moreSettings = new TreeMap<>();
+    private final Map<String, Duration> clockSkews = new ConcurrentHashMap<>();
     private OptionalInt shards;
 
     private LocalCluster(int shards) {
@@ -73,6 +75,11 @@ final class LocalCluster implements Closeable {
     /** Applies a setting to the nodes that are started after this call. */
     void set(String key, String value) {
         moreSettings.put(key, value);
+    }
+
+    /** Sets how far a node's system clock is ahead, whether or not the node is running. */
+    void setClockSkew(String nodeId, Duration skew) {
+        clockSkews.put(nodeId, skew);
     }
 
     /** Sets {@code mq.cluster.shards} for the nodes that are started after this call. */
@@ -119,7 +126,7 @@ final class LocalCluster implements Closeable {
         BrokerPlatform real = BrokerPlatform.real(metrics);
         BrokerPlatform platform = new BrokerPlatform(
                 disk,
-                real.clock(),
+                () -> real.clock().instant().plus(clockSkews.getOrDefault(nodeId, Duration.ZERO)),
                 real.nanoClock(),
                 real.random(),
                 real.newNodeId(),

@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.clock.ClockMonitor;
+import io.mq.cluster.clock.ClusterClock;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.AdministrationRoute;
 import io.mq.cluster.ratis.DamagedLogException;
@@ -17,6 +19,7 @@ import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.KnownLeadership;
@@ -37,6 +40,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +54,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -86,6 +91,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private final List<ShardReplica> replicas = new ArrayList<>();
 
     private Set<Long> masterKeys = Set.of();
+    private ClusterClock clock;
+    private ClockMonitor clocks;
     private DataDirectory directory;
     private Optional<ClusterIdentity> identity;
     private NodeInfo initialInfo;
@@ -122,6 +129,14 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public String nodeId() {
         NodeInfo current = initialInfo;
         return current == null ? config.nodeId() : current.nodeId();
+    }
+
+    @Override
+    public BrokerClock createClock(InstantSource system, LongSupplier nanoClock) {
+        clock = new ClusterClock(system, nanoClock);
+        clocks = new ClockMonitor(
+                clock, (nodeId, timeout) -> peers.ask(nodeId, new NodeRequest.AskTime().encoded(), timeout));
+        return clock;
     }
 
     @Override
@@ -252,7 +267,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                         replica.shard(),
                         data,
                         () -> peers,
-                        directory.shard(shard).diverged()));
+                        directory.shard(shard).diverged()),
+                clocks);
     }
 
     @Override
@@ -301,8 +317,18 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     // --- the maintenance thread ---
 
+    private void compareClocks() {
+        Map<Boolean, List<String>> bySupport = peers.present().stream()
+                .filter(node -> !node.nodeId().equals(nodeId()))
+                .collect(Collectors.partitioningBy(
+                        node -> node.knownLevel() >= FeatureLevels.RELEASE_0_5,
+                        Collectors.mapping(NodeInfo::nodeId, Collectors.toList())));
+        clocks.step(bySupport.get(true), !bySupport.get(false).isEmpty());
+    }
+
     private void tick() {
         if (!isClosed) {
+            task.attempt("the comparison of clocks", this::compareClocks);
             task.attempt("this node's replicas", this::step);
         }
     }
@@ -368,10 +394,14 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
         @Override
         public byte[] answer(byte[] request) throws IOException {
+            NodeRequest decoded = NodeRequest.decode(request);
+            if (decoded instanceof NodeRequest.AskTime) {
+                return clock.response();
+            }
             if (requestHandler == null) {
                 throw new IOException("the node is starting");
             }
-            return requestHandler.answer(NodeRequest.decode(request));
+            return requestHandler.answer(decoded);
         }
 
         @Override
@@ -472,6 +502,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public boolean isMember() {
         ClusterMaintenance current = maintenance;
         return refusal.isEmpty() && current != null && current.isMember();
+    }
+
+    @Override
+    public boolean isClockSet() {
+        return clocks.isSet();
     }
 
     @Override

@@ -221,6 +221,14 @@ sealed interface NodeRequest {
         }
     }
 
+    /** Requests the node's time. {@code ClusterClock} defines the response. Versions before 0.5.0 send an error. */
+    record AskTime() implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(20);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -250,6 +258,7 @@ sealed interface NodeRequest {
             case 16 -> new DisconnectClient(in.readUTF());
             case 17 ->
                 new ReadSegment(in.readUTF(), new PartitionId(in.readInt(), in.readInt()), in.readLong(), in.readInt());
+            case 20 -> new AskTime();
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

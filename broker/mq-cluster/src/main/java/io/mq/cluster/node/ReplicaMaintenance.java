@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -170,6 +171,9 @@ final class ReplicaMaintenance {
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
             askToJoin(self, members);
         }
+        if (status.leader().isPresent()) {
+            components.clocks().sawLeader(shard(), status.replicas().equals(Set.of(self.peerId())));
+        }
         components.checksums().step(self, members, status.replicas());
         Optional<String> whyStalled = whyStalled();
         isStalled = whyStalled.isPresent();
@@ -306,6 +310,8 @@ final class ReplicaMaintenance {
             }
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {
             problem = "this node is fetching the cluster's data before it becomes a member";
+        } else if (!components.clocks().isSet()) {
+            problem = "this node is waiting to compare its clock with another node's";
         } else {
             isUpToDate = isUpToDate || components.replica().isUpToDate();
             problem = isUpToDate ? "" : CATCHING_UP;
@@ -328,7 +334,7 @@ final class ReplicaMaintenance {
             LOG.log(Level.INFO, "Shard {0}, term {1}: {2} was elected", shard(), Long.toString(term), self.peerId());
         }
         role = status.roleOf(self.peerId());
-        boolean isBarred = isDivergedLeader(status);
+        boolean isBarred = isDivergedLeader(status) || !components.clocks().isSet();
         if (components.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
             LOG.log(
                     Level.INFO,

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.clock.ClockMonitor;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.core.broker.shard.ShardData;
@@ -15,6 +16,7 @@ import io.mq.core.cluster.KnownLeadership;
  * @param snapshotServer serves snapshots to other nodes
  * @param fetcher fetches snapshots from other nodes
  * @param checksums compares the replica's state with the other replicas
+ * @param clocks compares the node's clock with the other nodes; shared by all shards
  */
 record ShardComponents(
         ShardReplica replica,
@@ -23,7 +25,8 @@ record ShardComponents(
         ShardData data,
         RaftSnapshotServer snapshotServer,
         RaftSnapshotFetcher fetcher,
-        ChecksumMonitor checksums) {
+        ChecksumMonitor checksums,
+        ClockMonitor clocks) {
 
     String shard() {
         return replica.shard();

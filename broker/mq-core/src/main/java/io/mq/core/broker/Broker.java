@@ -20,6 +20,7 @@ import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.error.BrokerException;
@@ -82,6 +83,7 @@ public final class Broker implements Closeable {
     private final Tiering tiering;
     private final Leadership leadership;
     private final ClusterOperations cluster;
+    private final BrokerClock clock;
     private final Optional<NodeMembership> membership;
     private final Router router;
 
@@ -112,6 +114,7 @@ public final class Broker implements Closeable {
             Tiering tiering,
             Leadership leadership,
             ClusterOperations cluster,
+            BrokerClock clock,
             Optional<NodeMembership> membership) {
         this.directory = directory;
         this.objectStore = objectStore;
@@ -137,6 +140,7 @@ public final class Broker implements Closeable {
         this.tiering = tiering;
         this.leadership = leadership;
         this.cluster = cluster;
+        this.clock = clock;
         this.membership = membership;
         this.router = new Router(shards, leadership, consumers, membership);
     }
@@ -291,6 +295,10 @@ public final class Broker implements Closeable {
 
     public ClusterOperations cluster() {
         return cluster;
+    }
+
+    public BrokerClock clock() {
+        return clock;
     }
 
     /**

@@ -52,6 +52,7 @@ import io.mq.core.broker.transaction.OffsetGuard;
 import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.broker.transaction.TransactionPlanner;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.FeatureLevels;
@@ -89,6 +90,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +102,11 @@ final class BrokerAssembly {
     private static final Logger LOG = System.getLogger(BrokerAssembly.class.getName());
 
     private final BrokerConfig config;
+    private final BrokerClock clock;
+
+    /** Has the clock for timestamps. A component that lets anything expire gets {@link BrokerClock#earliest}. */
     private final BrokerPlatform platform;
+
     private final DataDirectory directory;
     private final ReserveFile reserve;
     private final BrokerThreads threads;
@@ -137,10 +143,13 @@ final class BrokerAssembly {
             Optional<NodeMembership> membership) {
         this.membership = membership;
         this.config = config;
-        this.platform = platform;
+        this.clock = membership
+                .map(node -> node.createClock(platform.clock(), platform.nanoClock()))
+                .orElseGet(() -> BrokerClock.of(platform.clock()));
+        this.platform = platform.withClock(clock.latest());
         this.directory = directory;
         this.reserve = new ReserveFile(directory, config.freeBytesMin());
-        this.objectStore = config.store().open(platform.disk(), () -> isStoreUnused.getAsBoolean());
+        this.objectStore = config.store().open(platform.disk(), () -> isStoreUnused.getAsBoolean(), this::cleanupTime);
         this.memory = new MemoryBudget(config.memory());
         this.threads = BrokerThreads.start(config.deliveryThreads(), memory.account(Share.LARGE_READS));
         // The tail cache (the cache of the newest batches) fills up quickly and then stays at its size limit. So charge
@@ -237,7 +246,7 @@ final class BrokerAssembly {
                 config.freeBytesMin(),
                 keyring,
                 config.snapshots().cleanupInterval());
-        tiering = Tiering.open(tierConfig, shards, platform, objectStore);
+        tiering = Tiering.open(tierConfig, shards, platform.withClock(this::cleanupTime), objectStore);
         DeliveryContext delivery = deliveryContext(shards.state());
         GroupSequencer sequencer = new GroupSequencer();
         GroupStarter starter = new GroupStarter(shards, delivery, sequencer);
@@ -265,6 +274,13 @@ final class BrokerAssembly {
                                 .formatted(directory.root(), stored.size(), shardCount(), stored.size()));
             }
         }
+    }
+
+    /** Returns the time for cleanups that need no leader. Nothing is old until the node has compared its clock. */
+    private Instant cleanupTime() {
+        return membership.map(NodeMembership::isClockSet).orElse(true)
+                ? clock.earliest().instant()
+                : Instant.EPOCH;
     }
 
     private int shardCount() {
@@ -332,7 +348,7 @@ final class BrokerAssembly {
         return new DeliveryContext(
                 new FairExecutor(threads.delivery()),
                 new AppendWaiters(),
-                platform.clock(),
+                clock.earliest(),
                 platform.nanoClock(),
                 new CountingListener(counters, platform.listener()),
                 corruptionReports::found,
@@ -468,7 +484,7 @@ final class BrokerAssembly {
                 counters,
                 scrubber,
                 platform.listener(),
-                platform.clock(),
+                clock.earliest(),
                 platform.nanoClock());
         maintenance.startOn(threads.maintenance(), threads.fsyncs());
         Connections connections = new Connections(
@@ -520,6 +536,7 @@ final class BrokerAssembly {
                 memory,
                 platform.nanoClock());
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
+        status.addProblemSource(() -> clock.problem().stream().toList());
         tiering.start(threads.maintenance(), diskSpace, corruptionReports::found);
         shards.tasks()
                 .repeat(threads.maintenance(), "recovery of transactions", Duration.ofSeconds(1), transactions::step);
@@ -571,6 +588,7 @@ final class BrokerAssembly {
                 tiering,
                 shards.catalog().leadership(),
                 cluster,
+                clock,
                 membership);
     }
 

@@ -4,6 +4,7 @@ import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
+import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.Leadership;
@@ -13,10 +14,12 @@ import io.mq.core.journal.RaftLog;
 import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.DataDirectory;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** This node's membership in a cluster, as seen by the broker. The clustering layer implements this interface. */
@@ -24,6 +27,16 @@ public interface NodeMembership {
 
     /** Returns this node's name in the cluster. */
     String nodeId();
+
+    /** Returns the clock that replaces the system clock in the broker. Called once, before all other methods. */
+    default BrokerClock createClock(InstantSource system, LongSupplier nanoClock) {
+        return BrokerClock.of(system);
+    }
+
+    /** Returns false while a starting node waits to compare its clock with another node's. */
+    default boolean isClockSet() {
+        return true;
+    }
 
     /**
      * Passes the ids of this node's master keys to the clustering layer. Called at startup, before any shard is

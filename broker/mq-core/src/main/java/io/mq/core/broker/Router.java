@@ -80,7 +80,7 @@ public final class Router {
     private boolean acceptsPublishesAsFollower() {
         return shards.count() > 1
                 && !catalog.isLagging()
-                && membership.filter(NodeMembership::isMember).isPresent()
+                && membership.filter(node -> node.isMember() && node.isClockSet()).isPresent()
                 && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }
 }

@@ -12,7 +12,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /** Selects the object store, if any. Neither reading the settings nor opening the store does any I/O on the store. */
@@ -20,15 +19,19 @@ public final class StoreConfig {
 
     public static final StoreConfig NONE = new StoreConfig(Optional.empty());
 
-    private final Optional<BiFunction<Disk, BooleanSupplier, ObjectStore>> opener;
+    private interface Opener {
+        ObjectStore open(Disk disk, BooleanSupplier mayCreate, InstantSource clock);
+    }
 
-    private StoreConfig(Optional<BiFunction<Disk, BooleanSupplier, ObjectStore>> opener) {
+    private final Optional<Opener> opener;
+
+    private StoreConfig(Optional<Opener> opener) {
         this.opener = opener;
     }
 
     /** Returns a configuration that opens the given store. */
     public static StoreConfig of(ObjectStore store) {
-        return new StoreConfig(Optional.of((disk, mayCreate) -> store));
+        return new StoreConfig(Optional.of((disk, mayCreate, clock) -> store));
     }
 
     /** @throws StartupException if the settings are invalid */
@@ -39,15 +42,15 @@ public final class StoreConfig {
         }
         if (S3Config.isSelected(configuration)) {
             S3Config s3 = S3Config.from(configuration);
-            return new StoreConfig(Optional.of((disk, mayCreate) -> s3.open()));
+            return new StoreConfig(Optional.of((disk, mayCreate, clock) -> s3.open()));
         }
         Path root = directory(url);
         Path data = configuration.get(NodeSettings.DATA_DIR).toAbsolutePath().normalize();
         if (root.startsWith(data)) {
             throw invalid(StoreRoot.insideDataDirectory(root, data));
         }
-        return new StoreConfig(Optional.of((disk, mayCreate) ->
-                new DirectoryObjectStore(disk, new StoreRoot(disk, root, data, mayCreate), InstantSource.system())));
+        return new StoreConfig(Optional.of((disk, mayCreate, clock) ->
+                new DirectoryObjectStore(disk, new StoreRoot(disk, root, data, mayCreate), clock)));
     }
 
     private static Path directory(String url) {
@@ -89,6 +92,11 @@ public final class StoreConfig {
      *     otherwise the store is reported as unreachable
      */
     public Optional<ObjectStore> open(Disk disk, BooleanSupplier mayCreate) {
-        return opener.map(store -> store.apply(disk, mayCreate));
+        return open(disk, mayCreate, InstantSource.system());
+    }
+
+    /** Like {@link #open(Disk, BooleanSupplier)}, with the clock that decides whether an upload is abandoned. */
+    public Optional<ObjectStore> open(Disk disk, BooleanSupplier mayCreate, InstantSource clock) {
+        return opener.map(store -> store.open(disk, mayCreate, clock));
     }
 }

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 /**
  * The broker's dependencies on its environment, which tests can replace.
  *
- * @param clock the wall clock for message timestamps; data safety does not depend on it
+ * @param clock the wall clock for timestamps and expiry
  * @param nanoClock a monotonic clock for measuring durations
  * @param newNodeId generates the node id at the first start
  * @param leadership the leadership to use when the node is not in a cluster
@@ -39,6 +39,10 @@ public record BrokerPlatform(
                 () -> "node-" + UUID.randomUUID().toString().substring(0, 8),
                 listener,
                 Leadership.ALONE);
+    }
+
+    public BrokerPlatform withClock(InstantSource other) {
+        return new BrokerPlatform(disk, other, nanoClock, random, newNodeId, listener, leadership);
     }
 
     public ShardData.Platform data(BrokerThreads threads, Keyring keyring) {
