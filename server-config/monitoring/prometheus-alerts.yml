@@ -34,6 +34,14 @@ groups:
           summary: "{{ $labels.instance }} refuses messages for want of disk"
           description: Free some space or shorten a retention. Publishing resumes by itself.
 
+      - alert: MqDiskSlow
+        expr: mq_disk_fsync_seconds > 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "An fsync on {{ $labels.instance }} takes over a second"
+          description: Check the device, its I/O limits and other programs that use it.
+
       - alert: MqDiskFillingUp
         expr: predict_linear(mq_disk_usable_bytes[1h], 6 * 3600) < 0
         for: 30m

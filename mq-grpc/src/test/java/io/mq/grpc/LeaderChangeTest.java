@@ -1,5 +1,8 @@
 package io.mq.grpc;
 
+import io.mq.grpc.wire.CallOrigin;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.Metadata;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static io.mq.grpc.ServerFixture.TIMEOUT_SECONDS;
@@ -81,6 +84,18 @@ class LeaderChangeTest {
     }
 
     @Test
+ void forwardedCallWaitsUntilThisNodeLeads() throws Exception {
+ Metadata headers = new Metadata();
+ headers.put(CallOrigin.FORWARDED_BY, "n7");
+ var call = MessageQueueServiceGrpc.newFutureStub(node.channel()).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)).publish(Requests.message("t", "early").build());
+ awaitRequestsReceived();
+
+ leadership.thisNodeLeads();
+
+ assertIsStored(call);
+ }
+
+ @Test
     void waitingCallIsServedLocallyWhenThisNodeIsElected() throws Exception {
         var call = beginPublish();
         SubscribeClient tail = node.subscribe(Requests.member("t", "g", "c"));
