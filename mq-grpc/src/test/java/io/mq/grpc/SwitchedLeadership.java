@@ -22,6 +22,6 @@ final class SwitchedLeadership extends KnownLeadership {
     }
 
     void leads(String nodeId, InetSocketAddress grpc, boolean takesTls) {
-        update(false, Optional.of(new NodeAddresses(nodeId, NetUtil.toSocketAddressString(grpc), "", takesTls)));
+        update(false, Optional.of(new NodeAddresses(nodeId, NetUtil.toSocketAddressString(grpc), "", takesTls, "")));
     }
 }

@@ -60,6 +60,7 @@ function Node({ node, cluster }) {
     <${Card} title=${nodeId} aside=${html`<${NodeState} node=${node} />`}>
       ${node.problems.map(problem => html`<${Notice} text=${problem} />`)}
       <${Facts} of=${{
+        'Zone': node.zone,
         'Leads': cluster.clusterId && plural(shardsLedBy(cluster, nodeId).length, 'shard'),
         'Disk free': bytes(node.usableDiskBytes),
         'Consumers': count(node.subscriptions),
@@ -88,8 +89,8 @@ function Shards({ cluster }) {
   const columns = [
     { label: 'Shard', cell: shard => shard.name },
     { label: 'Term', look: 'minor', cell: shard => shard.term },
-    ...cluster.nodes.map(({ nodeId }) => ({
-      label: nodeId,
+    ...cluster.nodes.map(({ nodeId, zone }) => ({
+      label: zone ? `${nodeId} (${zone})` : nodeId,
       cell: shard => html`<${Replica} ...${shard.replicas.find(replica => replica.nodeId === nodeId)} />`,
     })),
     mayOnCluster('alter') && buttons(shard => successors(cluster, shard).length > 0 && html`

@@ -28,6 +28,7 @@ public final class ClusterMessages {
                 .setNodeId(node.nodeId())
                 .setGrpcAddress(node.addresses().grpc())
                 .setHttpAddress(node.addresses().http())
+                .setZone(node.addresses().zone())
                 .setPresent(node.isPresent())
                 .setDraining(node.isDraining())
                 .setVersion(node.version())

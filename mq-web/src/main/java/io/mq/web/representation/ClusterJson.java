@@ -68,6 +68,10 @@ public final class ClusterJson {
     @Schema(requiredProperties = {"nodeId", "present", "draining", "problems"})
     public record ClusterNode(
             String nodeId,
+
+            @Schema(description = "The node's failure domain; absent if the node has none or is unreachable")
+            String zone,
+
             String grpcAddress,
             String httpAddress,
             boolean present,
@@ -89,6 +93,7 @@ public final class ClusterJson {
         static ClusterNode of(ClusterDescription.Node node, NodeAddresses addresses) {
             return new ClusterNode(
                     node.nodeId(),
+                    orMissing(addresses.zone()),
                     orMissing(addresses.grpc()),
                     orMissing(addresses.http()),
                     node.isPresent(),

@@ -67,8 +67,12 @@ public class ClusterTable implements MessageBodyWriter<Cluster> {
             header.addAll(List.of("shard " + shard.name(), "lag"));
         }
         header.addAll(List.of("consumers", "sent/s", "disk free", "gRPC", "REST"));
+        boolean hasZones = cluster.nodes().stream().anyMatch(node -> node.zone() != null);
+        if (hasZones) {
+            header.add("zone");
+        }
         rows.add(header);
-        cluster.nodes().forEach(node -> rows.add(row(node, cluster.shards())));
+        cluster.nodes().forEach(node -> rows.add(row(node, cluster.shards(), hasZones)));
         text.append('\n').append(TextTable.of(rows));
         cluster.nodes()
                 .forEach(node ->
@@ -81,7 +85,7 @@ public class ClusterTable implements MessageBodyWriter<Cluster> {
                 .toString();
     }
 
-    private static List<String> row(ClusterNode node, List<Shard> shards) {
+    private static List<String> row(ClusterNode node, List<Shard> shards, boolean hasZones) {
         List<String> row = new ArrayList<>(List.of(node.nodeId(), state(node)));
         for (Shard shard : shards) {
             Optional<Replica> replica = shard.replicas().stream()
@@ -98,6 +102,9 @@ public class ClusterTable implements MessageBodyWriter<Cluster> {
                         : String.format(Locale.ROOT, "%.1f GB", node.usableDiskBytes() / GB));
         row.add(orDash(node.grpcAddress()));
         row.add(orDash(node.httpAddress()));
+        if (hasZones) {
+            row.add(orDash(node.zone()));
+        }
         return row;
     }
 

@@ -277,7 +277,7 @@ class HttpForwarderTest {
     @Test
     void leaderOnAStockServerGetsTheCredentialsUnderItsContextRoot() throws Exception {
         String url = "http://127.0.0.1:" + leader.getAddress().getPort() + "/a/mq";
-        leadership.update(false, Optional.of(new NodeAddresses("n1", "", url, true)));
+        leadership.update(false, Optional.of(new NodeAddresses("n1", "", url, true, "")));
 
         RecordedHttpRequest there = forwardSignedIn();
 

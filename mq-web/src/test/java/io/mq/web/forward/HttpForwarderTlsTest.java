@@ -87,7 +87,7 @@ class HttpForwarderTlsTest {
         });
         leader.start();
         String http = host + ":" + leader.getAddress().getPort();
-        leadership.update(false, Optional.of(new NodeAddresses("n1", "", http, true)));
+        leadership.update(false, Optional.of(new NodeAddresses("n1", "", http, true, "")));
     }
 
     private CompletableFuture<HttpForwarder.LeaderResponse> ask() {

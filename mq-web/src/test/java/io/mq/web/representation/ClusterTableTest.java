@@ -68,6 +68,21 @@ class ClusterTableTest {
                 """);
     }
 
+    @Test
+    void showsZonesIfAnyNodeHasOne() {
+        NodeAddresses addresses = new NodeAddresses("n1", "g1", "h1", false, "west");
+        Node zoned = new Node(
+                addresses, true, false, "", OptionalLong.empty(), Optional.empty(), Optional.empty(), List.of());
+        List<Node> nodes = List.of(zoned, node("n2", true, false, OptionalLong.empty(), List.of()));
+        ClusterDescription cluster =
+                new ClusterDescription(Optional.of("c1"), Optional.of("n1"), nodes, List.of(), 2, 2);
+        assertThat(ClusterTable.text(Cluster.of(cluster))).endsWith("""
+                node  state  consumers  sent/s  disk free  gRPC  REST  zone
+                n1    ready  -          -       -          g1    h1    west
+                n2    ready  2          1500    -          g1    h1    -
+                """);
+    }
+
     private static Node node(
             String nodeId, boolean isPresent, boolean isDraining, OptionalLong disk, List<String> problems) {
         NodeAddresses addresses = isPresent ? new NodeAddresses(nodeId, "g1", "h1") : new NodeAddresses(nodeId, "", "");

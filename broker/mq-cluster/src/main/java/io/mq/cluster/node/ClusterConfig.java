@@ -31,6 +31,7 @@ import java.util.OptionalInt;
  * @param grpc the address at which clients and other nodes reach this node's gRPC server
  * @param http the address or URL at which clients and other nodes reach this node's REST API
  * @param certificates empty if nodes communicate without TLS
+ * @param zone the node's failure domain; empty for none
  */
 public record ClusterConfig(
         String nodeId,
@@ -44,7 +45,8 @@ public record ClusterConfig(
         long snapshotBytesPerSecond,
         HostAndPort grpc,
         String http,
-        Optional<LiveCertificates> certificates) {
+        Optional<LiveCertificates> certificates,
+        String zone) {
 
     /**
      * Reads the cluster settings. Returns empty for a single node.
@@ -75,7 +77,8 @@ public record ClusterConfig(
                         .get(NodeSettings.HTTP_URL)
                         .orElseGet(() -> reachable(configuration, NodeSettings.HTTP_ADDR, address)
                                 .toString()),
-                NodeFiles.certificates(configuration, address));
+                NodeFiles.certificates(configuration, address),
+                configuration.get(ClusterSettings.ZONE));
     }
 
     private static ClusterSeeds seeds(Configuration configuration, HostAndPort address) {
@@ -154,6 +157,6 @@ public record ClusterConfig(
     }
 
     NodeAddresses addresses(String effectiveNodeId) {
-        return new NodeAddresses(effectiveNodeId, grpc.toString(), http, certificates.isPresent());
+        return new NodeAddresses(effectiveNodeId, grpc.toString(), http, certificates.isPresent(), zone);
     }
 }

@@ -124,6 +124,7 @@ public record NodeInfo(
                 out.writeLong(id);
             }
             out.writeBoolean(addresses.takesTls());
+            out.writeUTF(addresses.zone());
         });
     }
 
@@ -143,10 +144,11 @@ public record NodeInfo(
         int knownLevel = levelFrom(in);
         int reachedLevel = levelFrom(in);
         Set<Long> masterKeys = masterKeysFrom(in);
-        // Older versions do not send the TLS flag. Treat a missing flag as "no TLS".
+        // Older versions do not send the TLS flag or the zone.
         boolean takesTls = in.available() > 0 && in.readBoolean();
+        String zone = in.available() > 0 ? in.readUTF() : "";
         return new NodeInfo(
-                new NodeAddresses(nodeId, grpc, http, takesTls),
+                new NodeAddresses(nodeId, grpc, http, takesTls, zone),
                 peerId,
                 cluster.isEmpty() ? Optional.empty() : Optional.of(UUID.fromString(cluster)),
                 clusterAddress,

@@ -3,17 +3,19 @@ package io.mq.cluster.node;
 import io.mq.cluster.placement.ShardVoters;
 import io.mq.cluster.placement.VoterChange;
 import io.mq.cluster.placement.VoterPlacement;
+import io.mq.cluster.placement.Zones;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -21,9 +23,10 @@ import java.util.stream.Collectors;
 
 /**
  * Proposes changes to each shard's voters while this node is the cluster coordinator. {@link VoterPlacement} chooses
- * the changes, and the shard's leader commits them through Raft.
+ * the changes, and the shard's leader commits them through Raft. On every node, it warns if a zone has the majority
+ * of a shard's voters.
  *
- * <p>Confined to one thread, and never blocks.
+ * <p>Confined to one thread, except for {@link #warnings}. Never blocks.
  */
 final class VoterCoordinator {
 
@@ -49,6 +52,11 @@ final class VoterCoordinator {
     /** When each unreachable replica was first found to be unreachable, by peer id. */
     private final Map<String, Long> unreachableSince = new HashMap<>();
 
+    /** The last announced zone of each replica, by peer id. It is kept while the replica is unreachable. */
+    private final Map<String, String> knownZones = new HashMap<>();
+
+    private volatile List<String> warnings = List.of();
+
     private long askedNanos;
 
     VoterCoordinator(int replicationFactor, Peers peers, BackgroundTask task, LongSupplier nanoClock) {
@@ -68,7 +76,12 @@ final class VoterCoordinator {
     void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
         long now = nanoClock.getAsLong();
         Set<String> reachable = peersOf(present, node -> true);
-        trackUnreachable(shards.values(), reachable, now);
+        Set<String> replicas = shards.values().stream()
+                .flatMap(shard -> shard.replicas().stream())
+                .collect(Collectors.toSet());
+        trackUnreachable(replicas, reachable, now);
+        Zones zones = trackZones(replicas, present);
+        updateWarnings(zones, shards);
         boolean isDue = now - askedNanos >= INTERVAL.toNanos();
         if (!isDue || !LeaderCoordinator.isCoordinator(self, present)) {
             return;
@@ -78,7 +91,7 @@ final class VoterCoordinator {
                 .map(shard -> voters(shard.getKey(), shard.getValue()))
                 .toList();
         for (VoterChange change : VoterPlacement.propose(
-                replicationFactor, reachable, peersOf(present, NodeInfo::mayLead), longUnreachable(now), settled)) {
+                replicationFactor, zones, reachable, peersOf(present, NodeInfo::mayLead), longUnreachable(now), settled)) {
             askedNanos = now;
             Optional<String> leader = shards.get(change.shard()).leader();
             present.stream()
@@ -92,9 +105,36 @@ final class VoterCoordinator {
         return nodes.stream().filter(which).map(NodeInfo::peerId).collect(Collectors.toSet());
     }
 
-    private void trackUnreachable(Collection<ShardStatus> shards, Set<String> reachable, long now) {
-        Set<String> replicas =
-                shards.stream().flatMap(shard -> shard.replicas().stream()).collect(Collectors.toSet());
+    /** Returns a warning for each zone that has the majority of a shard's voters. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    private Zones trackZones(Set<String> replicas, List<NodeInfo> present) {
+        present.forEach(node -> knownZones.put(node.peerId(), node.addresses().zone()));
+        knownZones.keySet().retainAll(replicas);
+        return new Zones(knownZones);
+    }
+
+    private void updateWarnings(Zones zones, Map<String, ShardStatus> shards) {
+        Map<String, List<String>> shardsByZone = new TreeMap<>();
+        shards.forEach((name, shard) -> zones.findMajority(shard.voters())
+                .ifPresent(zone -> shardsByZone
+                        .computeIfAbsent(zone, key -> new ArrayList<>())
+                        .add(name)));
+        List<String> next = shardsByZone.entrySet().stream()
+                .map(zone -> warning(zone.getKey(), zone.getValue()))
+                .toList();
+        next.stream().filter(text -> !warnings.contains(text)).forEach(text -> LOG.log(Level.WARNING, text));
+        warnings = next;
+    }
+
+    private static String warning(String zone, List<String> shards) {
+        return "zone '%s' has the majority of the voters of %s %s, which would not survive the loss of that zone; spread the nodes evenly over at least three zones"
+                .formatted(zone, shards.size() == 1 ? "shard" : "shards", String.join(", ", shards));
+    }
+
+    private void trackUnreachable(Set<String> replicas, Set<String> reachable, long now) {
         unreachableSince.keySet().removeIf(peer -> reachable.contains(peer) || !replicas.contains(peer));
         replicas.stream()
                 .filter(peer -> !reachable.contains(peer))

@@ -129,7 +129,8 @@ class ChannelStackTest {
                 plain.snapshotBytesPerSecond(),
                 plain.grpc(),
                 plain.http(),
-                plain.certificates());
+                plain.certificates(),
+                plain.zone());
     }
 
     @Test

@@ -48,18 +48,23 @@ public final class ClusterConfigs {
                 100 << 20,
                 address,
                 address.toString(),
-                certificates);
+                certificates,
+                "");
     }
 
     static ClusterConfig withShards(ClusterConfig config, OptionalInt shards) {
-        return copy(config, shards, config.snapshotBytesPerSecond());
+        return copy(config, shards, config.snapshotBytesPerSecond(), config.zone());
     }
 
     static ClusterConfig withSnapshotBytesPerSecond(ClusterConfig config, long bytes) {
-        return copy(config, config.shards(), bytes);
+        return copy(config, config.shards(), bytes, config.zone());
     }
 
-    private static ClusterConfig copy(ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond) {
+    static ClusterConfig withZone(ClusterConfig config, String zone) {
+        return copy(config, config.shards(), config.snapshotBytesPerSecond(), zone);
+    }
+
+    private static ClusterConfig copy(ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond, String zone) {
         return new ClusterConfig(
                 config.nodeId(),
                 config.address(),
@@ -72,6 +77,7 @@ public final class ClusterConfigs {
                 snapshotBytesPerSecond,
                 config.grpc(),
                 config.http(),
-                config.certificates());
+                config.certificates(),
+                zone);
     }
 }

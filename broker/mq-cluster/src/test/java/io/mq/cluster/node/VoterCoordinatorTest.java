@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.task.BackgroundTasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +120,47 @@ class VoterCoordinatorTest {
         assertThat(asked).isEmpty();
         coordinator.step("n1", nodes("n1", "n2", "n4"), shard(Set.of("n1.1", "n2.1"), Set.of("n3.1", "n4.1")));
         assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional.empty]");
+    }
+
+    /** Returns the nodes n1, n2 and so on, as another node receives their announcements. */
+    private static List<NodeInfo> inZones(String... zones) throws IOException {
+        List<NodeInfo> nodes = new ArrayList<>();
+        for (String zone : zones) {
+            String nodeId = "n" + (nodes.size() + 1);
+            NodeAddresses addresses = new NodeAddresses(nodeId, "grpc", "http", true, zone);
+            NodeInfo node = new NodeInfo(
+                    addresses, nodeId + ".1", Optional.empty(), "cluster", "raft", true, false, true, 1, 1, 1, Set.of());
+            nodes.add(NodeInfo.decode(node.encoded()));
+        }
+        return nodes;
+    }
+
+    @Test
+    void nodeOfOlderVersionHasNoZone() throws IOException {
+        byte[] bytes = inZones("a").get(0).encoded();
+        byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "a".length());
+        assertThat(NodeInfo.decode(older)).isEqualTo(inZones("").get(0));
+    }
+
+    @Test
+    void zoneWithMajorityIsReportedUntilVotersAreSpread() throws IOException {
+        List<NodeInfo> present = inZones("a", "b", "b", "c");
+        coordinator.step("n1", present, threeOfFour());
+        assertThat(coordinator.warnings()).singleElement().asString().contains("zone 'b'", "shard 0");
+        assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional[n3.1]]");
+
+        coordinator.step("n1", present, shard(Set.of("n1.1", "n2.1", "n4.1"), Set.of("n3.1")));
+        assertThat(coordinator.warnings()).isEmpty();
+    }
+
+    @Test
+    void everyNodeRemembersZoneOfAbsentVoterUntilItAnnouncesAnother() throws IOException {
+        coordinator.step("n2", inZones("a", "b", "b"), threeOfFour());
+        coordinator.step("n2", inZones("a", "b"), threeOfFour());
+        assertThat(coordinator.warnings()).hasSize(1);
+
+        coordinator.step("n2", inZones("a", "b", ""), threeOfFour());
+        assertThat(coordinator.warnings()).isEmpty();
     }
 
     @Test

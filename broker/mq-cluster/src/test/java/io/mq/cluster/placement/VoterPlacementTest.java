@@ -28,7 +28,7 @@ class VoterPlacementTest {
     }
 
     private static List<VoterChange> propose(Set<String> present, Set<String> gone, ShardVoters... shards) {
-        return VoterPlacement.propose(3, present, present, gone, List.of(shards));
+        return VoterPlacement.propose(3, Zones.NONE, present, present, gone, List.of(shards));
     }
 
     private static VoterChange change(String shard, String promoted, String demoted) {
@@ -64,6 +64,7 @@ class VoterPlacementTest {
     void onlyEligibleObserverIsPromoted() {
         assertThat(VoterPlacement.propose(
                         3,
+                        Zones.NONE,
                         FIVE,
                         Set.of("a", "b", "e"),
                         Set.of(),
@@ -172,7 +173,7 @@ class VoterPlacementTest {
         private List<VoterChange> propose(Set<String> gone) {
             List<ShardVoters> shuffled = new ArrayList<>(shards.values());
             Collections.shuffle(shuffled, random);
-            List<VoterChange> changes = VoterPlacement.propose(factor, present, present, gone, shuffled);
+            List<VoterChange> changes = VoterPlacement.propose(factor, Zones.NONE, present, present, gone, shuffled);
             assertThat(changes).extracting(VoterChange::shard).doesNotHaveDuplicates();
             assertThat(changes).allSatisfy(change -> {
                 ShardVoters shard = shards.get(change.shard());

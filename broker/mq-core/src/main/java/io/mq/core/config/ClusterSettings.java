@@ -52,6 +52,14 @@ public final class ClusterSettings {
             "The number of voting replicas per shard. A write is acknowledged once a majority of them has stored it. Additional nodes keep non-voting replicas, and replace a voter that has been down for 30 s. Must be the same on all nodes.",
             Parsers.oneOf(1, 3, 5));
 
+    public static final Setting<String> ZONE = GROUP.add(
+            "mq.cluster.zone",
+            "name",
+            "",
+            "1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit; empty for none",
+            "The failure domain of this node, such as an availability zone or a rack. Each shard's voters are spread over the zones. A node without a zone counts as a zone of its own.",
+            NodeSettings::nameOrEmpty);
+
     public static final Setting<Optional<Path>> STACK = GROUP.file(
             "mq.cluster.stack",
             "readable JGroups 5 XML file; empty for the bundled file",

@@ -43,7 +43,7 @@ public final class NodeSettings {
             "",
             "1 to 63 letters, digits, '-', '_' and '.', starting with a letter or digit; empty for a generated id",
             "The name of this node in its cluster. It is fixed when the node first starts in the cluster.",
-            NodeSettings::nodeId);
+            NodeSettings::nameOrEmpty);
 
     public static final Setting<Path> DATA_DIR = GROUP.add(
             "mq.data-dir",
@@ -101,7 +101,7 @@ public final class NodeSettings {
         return Parsers.path(text);
     }
 
-    private static String nodeId(String text) {
+    static String nameOrEmpty(String text) {
         Parsers.require(text.isEmpty() || text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}"), "is not a valid name");
         return text;
     }

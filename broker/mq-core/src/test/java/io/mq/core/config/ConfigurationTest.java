@@ -95,6 +95,15 @@ class ConfigurationTest {
     }
 
     @Test
+    void zoneMustBeAName() {
+        assertThat(read(Map.of("mq.cluster.zone", "eu-west-1a")).get(ClusterSettings.ZONE))
+                .isEqualTo("eu-west-1a");
+        assertThat(refusal(Map.of("mq.cluster.zone", "rack 7")))
+                .hasMessageContainingAll("mq.cluster.zone", "not a valid name");
+        assertThat(refusal(Map.of("mq.cluster.zone", "z".repeat(64)))).hasMessageContaining("1 to 63");
+    }
+
+    @Test
     void replicationFactorMustBeOdd() {
         assertThat(read(Map.of("mq.cluster.replication-factor", "5")).get(ClusterSettings.REPLICATION_FACTOR))
                 .isEqualTo(5);

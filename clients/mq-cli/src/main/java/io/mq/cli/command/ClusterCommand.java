@@ -15,7 +15,7 @@ public record ClusterCommand(CliInvocation call) {
     @Command(
             name = "describe",
             aliases = {"info", "status", "list", "ls"},
-            description = "Show nodes, disk usage, problems, shard leaders and replica lag.")
+            description = "Show nodes, zones, disk usage, problems, shard leaders and replica lag.")
     void describe() {
         call.relay("GET", Route.of("cluster"), null);
     }
@@ -23,13 +23,13 @@ public record ClusterCommand(CliInvocation call) {
     @Command(
             name = "nodes",
             aliases = "memory",
-            description = "Show each node's uptime, addresses and memory by budget share.")
+            description = "Show each node's zone, uptime, addresses and memory by budget share.")
     void nodes() {
         List<Json> nodes = call.rest().get(Route.of("cluster")).objects("nodes");
         call.show(
                 Json.of("nodes", nodes),
                 report -> nodes.forEach(node -> report.fields(
-                                node, "nodeId", "version", "uptimeSeconds", "grpcAddress", "httpAddress", "problems")
+                                node, "nodeId", "zone", "version", "uptimeSeconds", "grpcAddress", "httpAddress", "problems")
                         .table(node.objects("memory"), "name", "usedBytes", "limitBytes", "refusals", "content")));
     }
 
