@@ -15,6 +15,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
@@ -24,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The Netty event loops of the gRPC server, using epoll where available. The server owns these threads instead of using
- * gRPC's shared ones, so that undeploying the application leaves no threads behind.
+ * gRPC's shared ones, so that undeploying the application leaves no threads behind. The system property
+ * {@code io.netty.availableProcessors}, which the launcher bounds, sets the number of workers.
  */
 public record EventLoops(
         EventLoopGroup acceptor,
@@ -42,7 +44,7 @@ public record EventLoops(
         return new EventLoops(
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("mq-grpc-accept", true), io),
                 new MultiThreadIoEventLoopGroup(
-                        Runtime.getRuntime().availableProcessors(), new DefaultThreadFactory("mq-grpc", true), io),
+                        NettyRuntime.availableProcessors(), new DefaultThreadFactory("mq-grpc", true), io),
                 isEpoll ? EpollServerSocketChannel::new : NioServerSocketChannel::new,
                 isEpoll ? EpollSocketChannel::new : NioSocketChannel::new);
     }
