@@ -29,6 +29,7 @@ class ServiceUnitTest {
         String[] sections = Files.readString(UNIT).split("\n\\[Service]\n");
         assertThat(sections[0].lines()).contains("Wants=network-online.target", "StartLimitIntervalSec=0");
         assertThat(sections[1].lines())
+                .contains("Environment=MQ_EXIT_ON_FAILURE=true")
                 .contains("Restart=on-failure", "RestartSec=5", "RestartPreventExitStatus=" + waitingForAPerson);
     }
 

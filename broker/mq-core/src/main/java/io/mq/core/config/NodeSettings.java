@@ -76,6 +76,14 @@ public final class NodeSettings {
             Duration.ofSeconds(8),
             "How long calls in flight may take to finish after SIGTERM.");
 
+    public static final Setting<Boolean> EXIT_ON_FAILURE = GROUP.add(
+            "mq.exit-on-failure",
+            "boolean",
+            "false",
+            "true or false",
+            "Whether the node stops with exit status 1 when /health/live fails, so that a supervisor without probes restarts it. The systemd unit sets it. Ignored on a stock Payara server.",
+            Parsers::trueOrFalse);
+
     public static final Setting<Duration> UPGRADE_DELAY = GROUP.duration(
             "mq.upgrade-delay",
             "1h",
