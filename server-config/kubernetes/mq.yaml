@@ -59,6 +59,8 @@ spec:
   replicas: 3
   # With ordered startup, the first pod would wait forever for the second. Updates are still rolling.
   podManagementPolicy: Parallel
+  # A rolling update waits this long after a pod is ready, so that leadership and clients return before the next stops.
+  minReadySeconds: 15
   selector:
     matchLabels:
       app.kubernetes.io/name: mq
@@ -67,7 +69,7 @@ spec:
       labels:
         app.kubernetes.io/name: mq
     spec:
-      # Gives a node time to transfer leadership before it stops.
+      # Covers the preStop delay, and the ten seconds in which a node transfers leadership and stops.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:
@@ -78,6 +80,15 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      # A volume usually ties its pod to the zone in which it first ran. If all Kubernetes nodes have a zone label, choose
+      # DoNotSchedule to enforce the spread. Without the labels, that would leave the pods pending.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: mq
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -100,6 +111,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # Kubernetes 1.35 and newer copy this label from the pod's host (PodTopologyLabelsAdmission). Without the
+            # label, the variable is empty and the node has no zone.
+            - name: MQ_CLUSTER_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            # Change this together with the memory limit below.
+            - name: JAVA_TOOL_OPTIONS
+              value: -Xmx256m
             - name: MQ_ACCESS_SIGN_IN
               value: required
             - name: MQ_TLS_CERTIFICATE
@@ -129,13 +149,20 @@ spec:
               containerPort: 7800
             - name: log
               containerPort: 7801
-          # Startup can take a minute with little CPU.
+          # Keeps serving until the service has stopped routing new connections to this pod.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
+          # Startup can take a minute with little CPU. Each probe includes a TLS handshake, for which the default timeout
+          # of one second is too short on a cold or busy JVM.
           startupProbe:
             httpGet:
               path: /health/live
               port: https
               scheme: HTTPS
             periodSeconds: 5
+            timeoutSeconds: 5
             failureThreshold: 60
           livenessProbe:
             httpGet:
@@ -151,15 +178,15 @@ spec:
               port: https
               scheme: HTTPS
             periodSeconds: 5
-            timeoutSeconds: 3
-          # The heap is a third of the memory limit. Raise both memory values for more topics, consumers or queued
-          # messages.
+            timeoutSeconds: 5
+          # Allow twice the heap plus 512 MiB: network buffers can be as large as the heap, and the rest is for the JVM
+          # and the kernel. Raise -Xmx and both memory values for more topics, consumers or queued messages.
           resources:
             requests:
               cpu: 500m
-              memory: 768Mi
+              memory: 1Gi
             limits:
-              memory: 768Mi
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
