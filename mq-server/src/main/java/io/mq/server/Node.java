@@ -56,6 +56,7 @@ final class Node {
             server.stop();
             directory.reserveForNextStart(directory.usableBytes());
         }
+        signal.requireNoFailure();
         out.println("mq has stopped");
     }
 

@@ -144,11 +144,8 @@ public final class ServerCommand implements Callable<Integer> {
         // Let Netty, and the copy of Netty in Ratis, allocate direct buffers without zeroing them.
         setDefault("io.netty.tryReflectionSetAccessible", "true");
         setDefault("org.apache.ratis.thirdparty.io.netty.tryReflectionSetAccessible", "true");
-        // Give the common pool two threads. With two cores or fewer it would have only one, and CompletableFuture would
-        // then start a new thread for every async stage. Ratis runs such a stage for each log entry.
-        if (Runtime.getRuntime().availableProcessors() <= 2) {
-            setDefault("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
-        }
+        Runtime runtime = Runtime.getRuntime();
+        PoolSizes.properties(runtime.availableProcessors(), runtime.maxMemory()).forEach(ServerCommand::setDefault);
         // Report the startup and readiness checks as DOWN until the application is deployed.
         setDefault("mp.health.default.readiness.empty.response", "DOWN");
         setDefault("mp.health.default.startup.empty.response", "DOWN");

@@ -21,6 +21,7 @@ final class StopSignal {
     private final CountDownLatch received = new CountDownLatch(1);
 
     private volatile boolean isStarted;
+    private volatile boolean hasFailed;
 
     static StopSignal install() {
         StopSignal signal = new StopSignal();
@@ -58,8 +59,23 @@ final class StopSignal {
         received.countDown();
     }
 
+    /** From now on, a signal begins an orderly shutdown, and so does a failure that the broker reports. */
     void started() {
         isStarted = true;
+        LivenessWatch.start(() -> {
+            if (!isReceived()) {
+                hasFailed = true;
+                receive();
+            }
+        });
+    }
+
+    void requireNoFailure() throws StartupFailedException {
+        if (hasFailed) {
+            throw new StartupFailedException(
+                    StartupFailedException.INTERNAL,
+                    "stopped because the journal has failed (mq.exit-on-failure); the log above has the cause, and the next start verifies all files");
+        }
     }
 
     boolean isReceived() {

@@ -1,15 +1,18 @@
 package io.mq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.error.LivenessReport;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class StopDeadlineTest {
 
     @Test
-    void processExitsEvenIfNobodyReadsItsLog() throws Exception {
+    void failedNodeExitsEvenIfNobodyReadsItsLog() throws Exception {
         Process process = ChildJvm.start(BlockedShutdown.class, List.of());
         try {
             assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("exited").isTrue();
@@ -20,15 +23,27 @@ class StopDeadlineTest {
         }
     }
 
-    /** Begins a shutdown, and then blocks because the pipe of standard error is full. */
+    @Test
+    void nodeWithoutLivenessReportIsNotStopped() {
+        AtomicBoolean isStopped = new AtomicBoolean();
+        LivenessWatch.watch(() -> isStopped.set(true));
+        assertThat(isStopped).isFalse();
+    }
+
+    /** Begins a shutdown by failing, and then blocks because the pipe of standard error is full. */
     static final class BlockedShutdown {
 
         static final String LOG_LINE = "stopping";
 
         private BlockedShutdown() {}
 
-        public static void main(String[] arguments) {
-            StopSignal.startDeadline();
+        public static void main(String[] arguments) throws InterruptedException {
+            io.mq.core.error.StartupReport.calledByLauncher();
+            LivenessReport.exitUnless(() -> false);
+            StopSignal signal = StopSignal.install();
+            signal.started();
+            signal.await();
+            assertThatThrownBy(signal::requireNoFailure).hasMessageContaining("the journal has failed");
             while (true) {
                 System.err.println(LOG_LINE);
             }

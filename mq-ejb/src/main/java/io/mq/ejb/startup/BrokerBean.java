@@ -16,9 +16,11 @@ import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.error.Deployment;
+import io.mq.core.error.LivenessReport;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
@@ -136,6 +138,9 @@ public class BrokerBean {
             FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
             metrics.addSignInsOf(sessions);
             metrics.addCertificatesOf(tls);
+            if (configuration.get(NodeSettings.EXIT_ON_FAILURE)) {
+                LivenessReport.exitUnless(broker.status()::isLive);
+            }
         } catch (RuntimeException | Error e) {
             if (e instanceof StartupException failure) {
                 StartupReport.failed(failure);

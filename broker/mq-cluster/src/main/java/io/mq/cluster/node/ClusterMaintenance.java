@@ -342,6 +342,10 @@ final class ClusterMaintenance {
                 .toList();
     }
 
+    List<String> warnings() {
+        return isMember() ? voters.warnings() : List.of();
+    }
+
     ClusterStatistics statistics() {
         return new ClusterStatistics(
                 presentNodes,

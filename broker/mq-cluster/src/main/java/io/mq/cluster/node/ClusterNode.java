@@ -276,6 +276,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         status = serving;
         report = reporting;
         serving.addTasks(tasks);
+        serving.addWarningSource(maintenance::warnings);
         serving.addProblemSource(() -> shardComponents.stream()
                 .flatMap(components -> Stream.of(
                         components.checksums().dispute(), components.fetcher().problem()))

@@ -64,7 +64,7 @@ public final class BrokerStatus {
 
     private final List<Supplier<List<String>>> problemSources = new CopyOnWriteArrayList<>();
 
-    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<String>>> warningSources = new CopyOnWriteArrayList<>();
 
     private volatile boolean isClosing;
     private volatile Optional<DiskProbe> diskProbe = Optional.empty();
@@ -127,10 +127,15 @@ public final class BrokerStatus {
         isClosing = true;
     }
 
+    /** Returns false once only a restart can repair the node. */
+    public boolean isLive() {
+        return shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
+    }
+
     /** Runs all health checks. They are cheap, so this method may be called often. */
     public BrokerHealth health() {
         List<String> problems = new ArrayList<>();
-        boolean isLive = shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
+        boolean isLive = isLive();
         if (!isLive) {
             problems.add("the journal has failed; restart mq, which verifies all files");
         }
@@ -175,12 +180,17 @@ public final class BrokerStatus {
      * check.
      */
     public void warn(String text) {
-        warnings.add(text);
+        addWarningSource(() -> List.of(text));
+    }
+
+    /** Registers a source of warnings that come and go. It is called often and from any thread. */
+    public void addWarningSource(Supplier<List<String>> source) {
+        warningSources.add(source);
     }
 
     /** Returns the warnings for the operator. Each includes the recommended action. */
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), new RetentionHold(shards).warning().stream())
+        return Stream.concat(warningSources.stream().flatMap(source -> source.get().stream()), new RetentionHold(shards).warning().stream())
                 .toList();
     }
 
