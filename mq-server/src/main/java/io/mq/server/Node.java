@@ -32,9 +32,8 @@ final class Node {
     }
 
     /** Starts the node, and returns after it has received a stop signal and shut down. */
-    void run() throws IOException, StartupFailedException, InterruptedException, BootstrapException {
+    void run(StopSignal signal) throws IOException, StartupFailedException, InterruptedException, BootstrapException {
         long start = System.nanoTime();
-        StopSignal signal = StopSignal.install();
         try (RuntimeDirectory directory = RuntimeDirectory.open(Path.of(settings.get("mq.data-dir")));
                 PortReservation port = new PortReservation(HttpAddress.parse(settings.get("mq.http-addr")))) {
             HttpAddress http = port.address();

@@ -3,6 +3,7 @@ package io.mq.server;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Runs the application's preflight checks before the application server boots. */
 final class PreflightChecks {
@@ -18,7 +19,8 @@ final class PreflightChecks {
     static Map<String, String> run() throws StartupFailedException, IOException {
         Map<String, String> resolved = new HashMap<>();
         try (CoreClasses core = CoreClasses.open()) {
-            Map<?, ?> answer = (Map<?, ?>) core.call(PREFLIGHT, "report");
+            Consumer<String> progress = System.err::println;
+            Map<?, ?> answer = (Map<?, ?>) core.call(PREFLIGHT, "report", progress);
             answer.forEach((key, value) -> resolved.put((String) key, (String) value));
         }
         StartupReport.requireNoFailure();

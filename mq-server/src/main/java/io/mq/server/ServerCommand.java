@@ -151,7 +151,9 @@ public final class ServerCommand implements Callable<Integer> {
         setDefault("mp.health.default.startup.empty.response", "DOWN");
         try {
             UserArchives archives = UserArchives.read(deployments, commandFiles, libraries);
-            new Node(PreflightChecks.run(), archives, ownOutput()).run();
+            // Handle signals before the checks, which may wait for DNS.
+            StopSignal signal = StopSignal.install();
+            new Node(PreflightChecks.run(), archives, ownOutput()).run(signal);
             return 0;
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());

@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Detects startup problems, such as a port in use, before the application server boots. The node would find the same
@@ -35,12 +37,13 @@ public final class Preflight {
      * Runs the checks for the launcher. The signature uses only JDK types, because the launcher loads this class
      * through a separate class loader.
      *
+     * @param progress receives lines that say what a check is waiting for
      * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3}, and a
      *     {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
-    public static Map<String, String> report() {
+    public static Map<String, String> report(Consumer<String> progress) {
         try {
-            return run();
+            return run(progress);
         } catch (StartupException e) {
             StartupReport.calledByLauncher();
             StartupReport.failed(e);
@@ -49,9 +52,10 @@ public final class Preflight {
     }
 
     /** @throws StartupException for the first check that fails; no stored data has changed in that case */
-    private static Map<String, String> run() {
+    private static Map<String, String> run(Consumer<String> progress) {
         Configuration configuration = ProcessSource.read();
         BrokerConfig config = BrokerConfig.from(configuration);
+        waitForOwnNames(configuration, progress);
         requireFree(configuration, NodeSettings.ADDR, "gRPC", "--addr");
         requireFree(configuration, NodeSettings.HTTP_ADDR, "HTTP", "--http-addr");
         configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
@@ -67,6 +71,13 @@ public final class Preflight {
                 config.dataDirectory().toString(),
                 NodeSettings.HTTP_ADDR.key(),
                 configuration.get(NodeSettings.HTTP_ADDR).toString());
+    }
+
+    private static void waitForOwnNames(Configuration configuration, Consumer<String> progress) {
+        OwnNames names = new OwnNames(OwnNames::whyNotLocal, System::nanoTime, LockSupport::parkNanos, progress);
+        names.waitFor(configuration.get(NodeSettings.ADDR).host(), "--addr");
+        names.waitFor(configuration.get(NodeSettings.HTTP_ADDR).host(), "--http-addr");
+        configuration.get(ClusterSettings.ADDR).ifPresent(address -> names.waitFor(address.host(), "--cluster-addr"));
     }
 
     /** Checks that both ports for traffic between nodes are free: the configured port and the next higher port. */
@@ -98,10 +109,13 @@ public final class Preflight {
             if (mayBeMissing && isUnassigned(e)) {
                 return;
             }
+            String advice = isUnassigned(e)
+                    ? "check that this machine has the address and permits the port,"
+                    : "stop the process that listens there";
             throw new StartupException(
                     StartupFailure.ADDRESS_UNAVAILABLE,
-                    "cannot listen for %s on %s: %s; stop the process that listens there or choose another %s"
-                            .formatted(use, address, e.getMessage(), option),
+                    "cannot listen for %s on %s: %s; %s or choose another %s"
+                            .formatted(use, address, e.getMessage(), advice, option),
                     e);
         }
     }
