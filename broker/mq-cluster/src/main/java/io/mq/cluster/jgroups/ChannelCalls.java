@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
@@ -32,6 +33,9 @@ import org.jgroups.Message.Flag;
  * <tr><td>8 bytes</td><td>request id, assigned by the requester</td></tr>
  * <tr><td>the rest</td><td>the body; for an error, its message in UTF-8</td></tr>
  * </table>
+ *
+ * <p>Sending never blocks, because all messages bypass the flow control of JGroups. The callers bound the data in
+ * flight: a journal has few proposals outstanding, and a node requests the chunks of a file one at a time.
  *
  * <p>Thread-safe.
  */
@@ -70,7 +74,7 @@ final class ChannelCalls {
     private static final int PENDING_MAX = 1000;
 
     private final JChannel channel;
-    private final Executor handlerExecutor;
+    private final Function<byte[], Executor> executors;
     private final CallHandler callHandler;
     private final OrderedCallHandler orderedHandler;
     private final AtomicLong requestIds = new AtomicLong();
@@ -83,11 +87,11 @@ final class ChannelCalls {
 
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
-    /** @param handlerExecutor the executor that runs the request handler; it may reject tasks */
+    /** @param executors selects the executor that handles a request; it may reject tasks */
     ChannelCalls(
-            JChannel channel, Executor handlerExecutor, CallHandler callHandler, OrderedCallHandler orderedHandler) {
+            JChannel channel, Function<byte[], Executor> executors, CallHandler callHandler, OrderedCallHandler orderedHandler) {
         this.channel = channel;
-        this.handlerExecutor = handlerExecutor;
+        this.executors = executors;
         this.callHandler = callHandler;
         this.orderedHandler = orderedHandler;
     }
@@ -107,7 +111,6 @@ final class ChannelCalls {
 
     /**
      * Like {@link #call}, but the recipient handles these requests in the order sent, and their size is not limited.
-     * Blocks under back-pressure from the recipient.
      */
     CompletableFuture<byte[]> callOrdered(Address to, byte[] request, Duration timeout) {
         return call(to, ORDERED_REQUEST, request, timeout);
@@ -147,12 +150,7 @@ final class ChannelCalls {
                 .putLong(requestId)
                 .put(content)
                 .array();
-        BytesMessage message = new BytesMessage(to, framed);
-        if (kind == REQUEST || kind == ERROR) {
-            // Bypass flow control. The message is small, and its sender must not block on a slow receiver.
-            message.setFlag(Flag.NO_FC);
-        }
-        channel.send(message);
+        channel.send(new BytesMessage(to, framed).setFlag(Flag.NO_FC));
     }
 
     /** Handles an incoming message without blocking. Call this for every message on the channel. */
@@ -190,7 +188,7 @@ final class ChannelCalls {
 
     private void answer(Address from, long requestId, byte[] request) {
         try {
-            handlerExecutor.execute(() -> {
+            executors.apply(request).execute(() -> {
                 try {
                     byte[] answer = callHandler.answer(from, request);
                     if (answer.length > RESPONSE_BYTES_MAX) {

@@ -18,6 +18,7 @@ import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.XmlConfigurator;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.util.TLSClientAuth;
 
 /**
@@ -37,6 +38,10 @@ final class ChannelStack {
      */
     static JChannel channel(ClusterConfig config) throws IOException {
         JChannel channel = of(config);
+        GMS membership = channel.getProtocolStack().findProtocol(GMS.class);
+        if (membership != null) {
+            membership.setMembershipChangePolicy(new LargestViewFirst());
+        }
         if (config.certificates().isPresent()) {
             encrypt(channel, config.certificates().get());
         }
@@ -64,12 +69,21 @@ final class ChannelStack {
         String filledIn = substituteSettings(text(config), config);
         XmlConfigurator stack =
                 XmlConfigurator.getInstance(new ByteArrayInputStream(filledIn.getBytes(StandardCharsets.UTF_8)));
-        config.seeds()
-                .name()
-                .ifPresent(name -> stack.getProtocolStack()
-                        .replaceAll(
-                                protocol -> protocol.getProtocolName().equals("TCPPING") ? dnsPing(name) : protocol));
+        stack.getProtocolStack().replaceAll(protocol -> adapt(protocol, config.seeds()));
         return stack;
+    }
+
+    /** Substitutes mq's protocols here instead of in the XML, so that custom stacks get them too. */
+    private static ProtocolConfiguration adapt(ProtocolConfiguration protocol, ClusterSeeds seeds) {
+        return switch (protocol.getProtocolName()) {
+            case "TCP" -> new ProtocolConfiguration(PeerTransport.class.getName(), protocol.getProperties());
+            case "TCPPING" ->
+                seeds.name()
+                        .map(ChannelStack::dnsPing)
+                        .orElseGet(() ->
+                                new ProtocolConfiguration(SeedDiscovery.class.getName(), protocol.getProperties()));
+            default -> protocol;
+        };
     }
 
     private static ProtocolConfiguration dnsPing(HostAndPort name) {

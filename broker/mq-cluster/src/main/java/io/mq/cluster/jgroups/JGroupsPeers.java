@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -41,8 +42,14 @@ public final class JGroupsPeers implements Peers {
     private static final byte INTRODUCTION = 1;
     private static final byte REQUEST = 2;
 
+    /** Exceeds the number of request types. A pool has threads only while it is in use. */
+    private static final int REQUEST_POOLS = 32;
+
     private static final int HANDLER_THREADS = 4;
-    private static final int QUEUED_REQUESTS_MAX = 1000;
+
+    /** The limit per pool, which allows for a request per shard from several nodes. */
+    private static final int QUEUED_REQUESTS_MAX = 256;
+
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
     private static final long STOP_SECONDS = 2;
 
@@ -56,8 +63,16 @@ public final class JGroupsPeers implements Peers {
     private final JChannel channel;
     private final ChannelCalls calls;
 
-    /** Runs request handlers. Handlers block on the disk and on other nodes, which JGroups threads must not do. */
-    private final ExecutorService handlerExecutor;
+    /**
+     * One pool per request type. Handlers block on the disk and on other nodes, which must delay neither the JGroups
+     * threads nor requests of other types.
+     */
+    private final List<ExecutorService> requestPools = IntStream.range(0, REQUEST_POOLS)
+            .mapToObj(type -> ClusterThreads.boundedPool("mq-cluster-answers-" + type, HANDLER_THREADS, QUEUED_REQUESTS_MAX))
+            .toList();
+
+    private final ExecutorService introductions =
+            ClusterThreads.boundedPool("mq-cluster-introductions", HANDLER_THREADS, QUEUED_REQUESTS_MAX);
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
 
@@ -78,9 +93,8 @@ public final class JGroupsPeers implements Peers {
         this.channel = channel;
         this.self = self;
         this.handler = handler;
-        this.handlerExecutor = ClusterThreads.boundedPool("mq-cluster-answers", HANDLER_THREADS, QUEUED_REQUESTS_MAX);
         this.calls = new ChannelCalls(
-                channel, handlerExecutor, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
+                channel, this::poolFor, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
         channel.setReceiver(new Incoming());
     }
 
@@ -131,7 +145,7 @@ public final class JGroupsPeers implements Peers {
             LOG.log(Level.INFO, "Nodes that are there: {0}", next);
             handler.changed();
             try {
-                handlerExecutor.execute(() -> {
+                introductions.execute(() -> {
                     var unused = introduceTo(view);
                 });
             } catch (RejectedExecutionException e) {
@@ -209,6 +223,12 @@ public final class JGroupsPeers implements Peers {
         if (refusal.compareAndSet(null, reason) && isConnected) {
             handler.refused(reason);
         }
+    }
+
+    private ExecutorService poolFor(byte[] framed) {
+        return framed.length > 1 && framed[0] == REQUEST
+                ? requestPools.get(Math.floorMod(framed[1], REQUEST_POOLS))
+                : introductions;
     }
 
     private byte[] answer(Address from, byte[] bytes) throws IOException {
@@ -291,7 +311,7 @@ public final class JGroupsPeers implements Peers {
         }
         if (member.equals(channel.getAddress())) {
             return ClusterThreads.call(
-                    handlerExecutor,
+                    poolFor(framed(REQUEST, request)),
                     () -> handler.answer(request),
                     () -> new IOException("the node has too many pending requests"));
         }
@@ -309,6 +329,7 @@ public final class JGroupsPeers implements Peers {
     @Override
     public void close() {
         channel.close();
-        ClusterThreads.stop(handlerExecutor, STOP_SECONDS);
+        ClusterThreads.stop(introductions, STOP_SECONDS);
+        requestPools.forEach(pool -> ClusterThreads.stop(pool, STOP_SECONDS));
     }
 }

@@ -18,8 +18,8 @@ public interface Peers extends Closeable {
         void changed();
 
         /**
-         * Handles a request and returns the response. May block. The message of a thrown exception is sent to the
-         * requester.
+         * Handles a request and returns the response. May block, which delays only requests of the same type, given by
+         * their first byte. The message of a thrown exception is sent to the requester.
          */
         byte[] answer(byte[] request) throws IOException;
 
@@ -62,8 +62,8 @@ public interface Peers extends Closeable {
     CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout);
 
     /**
-     * Forwards a proposal to a node. Proposals to the same node arrive in order, and this method blocks under
-     * back-pressure. The future fails if the node leaves the view or does not respond in time.
+     * Forwards a proposal to a node without blocking, so the caller must limit the proposals in flight. Proposals to the
+     * same node arrive in order. The future fails if the node leaves the view or does not respond in time.
      *
      * <p>A node that has already left the JGroups view may still be the Raft leader, so the proposal is sent to such a
      * node too.

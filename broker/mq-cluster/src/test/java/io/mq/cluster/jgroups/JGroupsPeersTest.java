@@ -61,6 +61,7 @@ class JGroupsPeersTest {
     private static final class Echo implements Peers.Handler {
 
         private final List<Integer> taken = new CopyOnWriteArrayList<>();
+        private final CompletableFuture<byte[]> disk = new CompletableFuture<>();
 
         @Override
         public void changed() {
@@ -81,6 +82,9 @@ class JGroupsPeersTest {
         @Override
         public byte[] answer(byte[] request) throws IOException {
             String text = new String(request, StandardCharsets.UTF_8);
+            if (text.equals("disk")) {
+                return disk.join();
+            }
             if (text.equals("fail")) {
                 throw new IOException("as asked for");
             }
@@ -90,6 +94,7 @@ class JGroupsPeersTest {
 
     @AfterEach
     void close() throws IOException {
+        echo.disk.complete(new byte[0]);
         for (Peers each : open) {
             each.close();
         }
@@ -210,6 +215,21 @@ class JGroupsPeersTest {
                     .succeedsWithin(SOON)
                     .satisfies(answer -> assertThat(answer).hasSize(1 << 20));
         }
+    }
+
+    @Test
+    void blockedRequestsDelayNeitherOtherTypesNorAnnouncements() throws IOException {
+        Peers first = connectTwo();
+        for (String node : List.of("n0", "n1")) {
+            for (int i = 0; i < 10; i++) {
+                var unused = first.ask(node, "disk".getBytes(StandardCharsets.UTF_8), SOON);
+            }
+            assertThat(first.ask(node, "state".getBytes(StandardCharsets.UTF_8), SOON))
+                    .succeedsWithin(SOON);
+        }
+        NodeInfo news = NodeInfos.of("n0").withCluster(UUID.randomUUID());
+        first.announce(news);
+        await().atMost(SOON).until(() -> open.get(1).present().contains(news));
     }
 
     @Test

@@ -16,6 +16,8 @@ class LibraryLoggerTest {
         assertThat(logged("org.apache.ratis.Example", Level.INFO)).containsExactly("warn 3", "error 4");
         assertThat(logged("org.apache.ratis.grpc.server.Example", Level.INFO)).containsExactly("error 4");
         assertThat(logged("org.jgroups.Example", Level.CONFIG)).containsExactly("info 2", "warn 3", "error 4");
+        assertThat(logged("io.mq.cluster.jgroups.Example", Level.INFO))
+                .isEqualTo(logged("org.jgroups.Example", Level.INFO));
         assertThat(logged("com.example.Example", Level.INFO)).containsExactly("info 2", "warn 3", "error 4");
     }
 
