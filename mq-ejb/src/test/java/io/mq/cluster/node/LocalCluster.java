@@ -165,6 +165,11 @@ final class LocalCluster implements Closeable {
         node.clusterNode.close();
     }
 
+    /** Sets the cluster port for the node's next start, and returns the previous port. */
+    int move(String nodeId, int port) {
+        return addresses.put(nodeId, new HostAndPort("127.0.0.1", port)).port();
+    }
+
     /** Removes a node from another node's view. Raft traffic between them is unaffected. */
     void hide(String nodeId, String from) {
         network.hide(nodeId, from);

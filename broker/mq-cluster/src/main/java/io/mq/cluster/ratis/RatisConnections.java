@@ -1,6 +1,8 @@
 package io.mq.cluster.ratis;
 
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -8,11 +10,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Opens Ratis's connections to other nodes earlier than Ratis would by itself.
+ * Opens Ratis's connections to other nodes earlier than Ratis would by itself, and follows nodes that move.
  *
  * <p>Thread-safe.
  */
 public final class RatisConnections {
+
+    private static final Logger LOG = System.getLogger(RatisConnections.class.getName());
 
     private final RatisNode node;
     private final String shard;
@@ -21,6 +25,14 @@ public final class RatisConnections {
     public RatisConnections(RatisNode node, String shard) {
         this.node = node;
         this.shard = shard;
+    }
+
+    /** Directs the Raft traffic for a peer, in all shards, to the address that the peer currently announces. */
+    public void setAddress(String peerId, String address) {
+        if (node.addresses().update(peerId, address)) {
+            LOG.log(Level.INFO, "Replica {0} has moved; sending its Raft traffic to {1}", peerId, address);
+            reconnect(peerId);
+        }
     }
 
     /** Makes Ratis reconnect immediately to a replica that is reachable again, instead of waiting for its backoff. */

@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
+import io.mq.cluster.ratisfixes.PeerAddresses;
 import io.mq.cluster.ratisfixes.RatisGlobals;
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.SocketAddresses.HostAndPort;
@@ -59,6 +60,7 @@ public final class RatisNode implements Closeable {
     private final StateMachine.DataApi beforeFsync;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private final PeerAddresses addresses = new PeerAddresses();
 
     /** The Raft logs by shard name. */
     private final Map<String, RatisLog> logs = new ConcurrentHashMap<>();
@@ -138,6 +140,7 @@ public final class RatisNode implements Closeable {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         try {
+            addresses.install(started);
             started.start();
             for (RaftGroupId found : started.getGroupIds()) {
                 // Check that the log was opened: getDivision() throws if it was not.
@@ -194,6 +197,10 @@ public final class RatisNode implements Closeable {
                 .setId(RaftPeerId.valueOf(peerId))
                 .setAddress(address)
                 .build();
+    }
+
+    PeerAddresses addresses() {
+        return addresses;
     }
 
     public boolean isStarted() {

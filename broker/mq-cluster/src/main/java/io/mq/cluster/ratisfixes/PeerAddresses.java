@@ -1,0 +1,56 @@
+package io.mq.cluster.ratisfixes;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.PeerProxyMap;
+import org.apache.ratis.util.function.CheckedFunction;
+
+/**
+ * Makes Ratis connect to the address that a peer announces, instead of the address in the Raft configuration. Ratis
+ * keeps the first address that it learns for a peer id, and ignores a configuration change that only changes addresses.
+ *
+ * <p>An outdated address is harmless, because {@link GuardedServer} rejects requests for another peer id.
+ *
+ * <p>Thread-safe.
+ */
+public final class PeerAddresses {
+
+    private final Map<String, String> announced = new HashMap<>();
+
+    /** The address of the current connection to each peer, by peer id. */
+    private final Map<String, String> dialed = new HashMap<>();
+
+    /** Wraps the server's private connection factory, for which Ratis has no setting. Call this before the start. */
+    @SuppressWarnings("unchecked") // The type of the connections is not public.
+    public void install(RaftServer server) {
+        PeerProxyMap<?> connections = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
+        try {
+            Field factory = PeerProxyMap.class.getDeclaredField("createProxy");
+            factory.setAccessible(true);
+            var original = (CheckedFunction<RaftPeer, Closeable, IOException>) factory.get(connections);
+            CheckedFunction<RaftPeer, Closeable, IOException> resolving = peer -> original.apply(resolve(peer));
+            factory.set(connections, resolving);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Ratis is not supported", e);
+        }
+    }
+
+    private synchronized RaftPeer resolve(RaftPeer configured) {
+        String peerId = configured.getId().toString();
+        String address = announced.getOrDefault(peerId, configured.getAddress());
+        dialed.put(peerId, address);
+        return RaftPeer.newBuilder(configured).setAddress(address).build();
+    }
+
+    /** Records a peer's address. Returns true if the caller must close a connection to a different address. */
+    public synchronized boolean update(String peerId, String address) {
+        announced.put(peerId, address);
+        return !address.equals(dialed.get(peerId)) && dialed.remove(peerId) != null;
+    }
+}
