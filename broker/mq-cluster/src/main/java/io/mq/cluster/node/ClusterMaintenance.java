@@ -197,6 +197,7 @@ final class ClusterMaintenance {
         }
         List<NodeInfo> members =
                 present.stream().filter(node -> node.isIn(current.cluster())).toList();
+        members.forEach(member -> links.setAddress(member.peerId(), member.raftAddress()));
         if (removal.isRemoved()) {
             leave();
         } else {

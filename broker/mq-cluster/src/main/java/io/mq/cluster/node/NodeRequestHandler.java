@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.client.ClientDescription;
@@ -25,6 +27,11 @@ final class NodeRequestHandler {
     private static final byte[] EMPTY_RESPONSE = {};
 
     private static final long COMMIT_TIMEOUT_SECONDS = 10;
+
+ /** A request for an election can overtake the view in which the leader is missing. */
+ private static final Duration VIEW_WAIT = Duration.ofMillis(200);
+
+ private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private final Map<String, ShardComponents> shardComponents;
     private final int replicationFactor;
@@ -177,8 +184,13 @@ final class NodeRequestHandler {
      * because an election would depose even a healthy leader.
      */
     private void startElection(NodeRequest.StartElection election) throws IOException {
-        if (node.present().stream().noneMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {
-            membership(election.shard()).startElection(election.formerLeader());
-        }
+        long start = System.nanoTime();
+ while (node.present().stream().anyMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {
+ if (System.nanoTime() - start > VIEW_WAIT.toNanos()) {
+ return;
+ }
+ LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+ }
+ membership(election.shard()).startElection(election.formerLeader());
     }
 }

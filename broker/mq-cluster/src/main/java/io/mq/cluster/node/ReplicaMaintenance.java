@@ -53,7 +53,7 @@ final class ReplicaMaintenance {
             "this node is catching up on messages that were published while it was offline";
 
     private static final String NO_RAFT_TRAFFIC =
-            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach the Raft port, %s";
+            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach the Raft port, %s, and that they run mq 0.5.0 or newer if this address has changed";
     private static final String STALLED =
             "the replica of shard %s has stalled: it has applied entry %d and does not store or apply the entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
 
@@ -375,7 +375,7 @@ final class ReplicaMaintenance {
     /** Mentions recovery only without a majority, because it can lose data. */
     static String whyNoLeader(ShardStatus status, List<String> reachablePeers) {
         return status.isMajority(reachablePeers)
-                ? "this node knows of no leader: an election is in progress. If it does not end, check that a majority of %s can reach each other"
+                ? "this node knows of no leader: an election is in progress. If it does not end, check that a majority of %s can reach each other's Raft ports, and that their disks respond"
                         .formatted(nodes(status))
                 : "this node knows of no leader: fewer than a majority of %s are reachable. Start the missing nodes; only if their data is lost for good, stop this node and run 'mq recover --data-dir DIR'"
                         .formatted(nodes(status));
