@@ -1,16 +1,16 @@
 package io.mq.grpc;
 
-import io.mq.grpc.wire.CallOrigin;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.Metadata;
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static io.mq.grpc.ServerFixture.TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Metadata;
 import io.grpc.Status.Code;
+import io.grpc.stub.MetadataUtils;
 import io.mq.core.error.Reason;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
@@ -84,18 +84,20 @@ class LeaderChangeTest {
     }
 
     @Test
- void forwardedCallWaitsUntilThisNodeLeads() throws Exception {
- Metadata headers = new Metadata();
- headers.put(CallOrigin.FORWARDED_BY, "n7");
- var call = MessageQueueServiceGrpc.newFutureStub(node.channel()).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)).publish(Requests.message("t", "early").build());
- awaitRequestsReceived();
+    void forwardedCallWaitsUntilThisNodeLeads() throws Exception {
+        Metadata headers = new Metadata();
+        headers.put(CallOrigin.FORWARDED_BY, "n7");
+        var call = MessageQueueServiceGrpc.newFutureStub(node.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .publish(Requests.message("t", "early").build());
+        awaitRequestsReceived();
 
- leadership.thisNodeLeads();
+        leadership.thisNodeLeads();
 
- assertIsStored(call);
- }
+        assertIsStored(call);
+    }
 
- @Test
+    @Test
     void waitingCallIsServedLocallyWhenThisNodeIsElected() throws Exception {
         var call = beginPublish();
         SubscribeClient tail = node.subscribe(Requests.member("t", "g", "c"));

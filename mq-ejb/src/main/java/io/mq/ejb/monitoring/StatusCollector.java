@@ -54,7 +54,8 @@ final class StatusCollector implements MultiCollector {
         addTopics(all);
         addGroups(all);
         addConnections(all);
-        all.addAll(BackupMetricSnapshots.of(broker.snapshots().status(), broker.clock().latest().instant()));
+        all.addAll(BackupMetricSnapshots.of(
+                broker.snapshots().status(), broker.clock().latest().instant()));
         all.add(gauge(
                 "mq_clock_skew_seconds",
                 "How far this node's system clock is ahead of the cluster time; negative if it is behind.",

@@ -121,7 +121,8 @@ final class LocalCluster implements Closeable {
         ClusterConfig plain = ClusterConfigs.plain(nodeId, address, List.copyOf(addresses.values()));
         ClusterConfig config = ClusterConfigs.withSnapshotBytesPerSecond(
                 ClusterConfigs.withShards(plain, shards), snapshotBytesPerSecond);
-        ClusterNode clusterNode = new ClusterNode(ClusterConfigs.withZone(config, moreSettings.getOrDefault("mq.cluster.zone", "")), network);
+        ClusterNode clusterNode = new ClusterNode(
+                ClusterConfigs.withZone(config, moreSettings.getOrDefault("mq.cluster.zone", "")), network);
         BrokerMetrics metrics = new BrokerMetrics();
         BrokerPlatform real = BrokerPlatform.real(metrics);
         BrokerPlatform platform = new BrokerPlatform(

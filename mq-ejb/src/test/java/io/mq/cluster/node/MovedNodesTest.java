@@ -39,12 +39,13 @@ class MovedNodesTest {
     /** A restarted node reports a problem until it has heard from the leader of every shard and caught up. */
     private void awaitReplication(List<String> nodes) {
         cluster.publish("message");
-        await().atMost(LocalCluster.SOON).untilAsserted(() -> assertThat(nodes).allSatisfy(id -> {
-            ClusterNode node = cluster.node(id).clusterNode();
-            assertThat(node.statistics().shards()).noneMatch(shard -> shard.role() == Role.ABSENT);
-            assertThat(node.problems()).isEmpty();
-            assertThat(node.isMember()).isTrue();
-        }));
+        await().atMost(LocalCluster.SOON)
+                .untilAsserted(() -> assertThat(nodes).allSatisfy(id -> {
+                    ClusterNode node = cluster.node(id).clusterNode();
+                    assertThat(node.statistics().shards()).noneMatch(shard -> shard.role() == Role.ABSENT);
+                    assertThat(node.problems()).isEmpty();
+                    assertThat(node.isMember()).isTrue();
+                }));
     }
 
     @Test

@@ -18,7 +18,9 @@ class ClusterMessagesTest {
         Node node = new Node(
                 addresses, true, false, "", OptionalLong.empty(), Optional.empty(), Optional.empty(), List.of());
         var cluster = new ClusterDescription(Optional.empty(), Optional.empty(), List.of(node), List.of(), 1, 1);
-        assertThat(ClusterMessages.toProto(cluster, Optional.empty()).getNodes(0).getZone())
+        assertThat(ClusterMessages.toProto(cluster, Optional.empty())
+                        .getNodes(0)
+                        .getZone())
                 .isEqualTo("west");
     }
 }

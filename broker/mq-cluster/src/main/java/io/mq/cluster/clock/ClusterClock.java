@@ -136,9 +136,11 @@ public final class ClusterClock implements BrokerClock {
             }
             return;
         }
-        Reading own = new Reading(systemOffset(), isAgreed ? Optional.of(Offset.exactly(offsetMicros)) : Optional.empty());
+        Reading own =
+                new Reading(systemOffset(), isAgreed ? Optional.of(Offset.exactly(offsetMicros)) : Optional.empty());
         List<Reading> all = Stream.concat(Stream.of(own), others.stream()).toList();
-        List<Offset> agreed = all.stream().flatMap(node -> node.agreed().stream()).toList();
+        List<Offset> agreed =
+                all.stream().flatMap(node -> node.agreed().stream()).toList();
         Median median = Median.of(all.stream().map(Reading::system).toList());
         if (median.isSplit() && !agreed.isEmpty()) {
             median = Median.of(agreed);

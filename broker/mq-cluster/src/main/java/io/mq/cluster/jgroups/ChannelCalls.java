@@ -89,7 +89,10 @@ final class ChannelCalls {
 
     /** @param executors selects the executor that handles a request; it may reject tasks */
     ChannelCalls(
-            JChannel channel, Function<byte[], Executor> executors, CallHandler callHandler, OrderedCallHandler orderedHandler) {
+            JChannel channel,
+            Function<byte[], Executor> executors,
+            CallHandler callHandler,
+            OrderedCallHandler orderedHandler) {
         this.channel = channel;
         this.executors = executors;
         this.callHandler = callHandler;

@@ -68,7 +68,8 @@ public final class JGroupsPeers implements Peers {
      * threads nor requests of other types.
      */
     private final List<ExecutorService> requestPools = IntStream.range(0, REQUEST_POOLS)
-            .mapToObj(type -> ClusterThreads.boundedPool("mq-cluster-answers-" + type, HANDLER_THREADS, QUEUED_REQUESTS_MAX))
+            .mapToObj(type ->
+                    ClusterThreads.boundedPool("mq-cluster-answers-" + type, HANDLER_THREADS, QUEUED_REQUESTS_MAX))
             .toList();
 
     private final ExecutorService introductions =

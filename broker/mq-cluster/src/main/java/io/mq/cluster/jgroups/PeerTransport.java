@@ -57,7 +57,11 @@ public final class PeerTransport extends TCP {
     private void refusedBy(PhysicalAddress address) {
         Address member = logical_addr_cache.getByValue(address);
         GMS membership = stack.findProtocol(GMS.class);
-        if (enable_suspect_events && connected && member != null && members.contains(member) && !membership.isLeaving()) {
+        if (enable_suspect_events
+                && connected
+                && member != null
+                && members.contains(member)
+                && !membership.isLeaving()) {
             thread_pool.execute(() -> membership.up(new Event(Event.SUSPECT, List.of(member))));
         }
     }

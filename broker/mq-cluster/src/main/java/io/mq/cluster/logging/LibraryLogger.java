@@ -22,7 +22,9 @@ final class LibraryLogger extends LegacyAbstractLogger {
     LibraryLogger(String name) {
         this.name = name;
         this.target = Logger.getLogger(name);
-        if (name.startsWith("org.apache.ratis.") || name.startsWith("org.jgroups.") || name.startsWith("io.mq.cluster.jgroups.")) {
+        if (name.startsWith("org.apache.ratis.")
+                || name.startsWith("org.jgroups.")
+                || name.startsWith("io.mq.cluster.jgroups.")) {
             // A start prints hundreds of lines. mq logs membership and leader changes itself.
             info = Level.CONFIG;
         }

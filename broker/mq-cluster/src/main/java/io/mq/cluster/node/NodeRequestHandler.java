@@ -1,7 +1,5 @@
 package io.mq.cluster.node;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.client.ClientDescription;
@@ -11,6 +9,7 @@ import io.mq.core.overview.NodeReport;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Handles requests from other nodes. Thread-safe. A request may block on the disk or on other nodes. */
 final class NodeRequestHandler {
@@ -28,10 +28,10 @@ final class NodeRequestHandler {
 
     private static final long COMMIT_TIMEOUT_SECONDS = 10;
 
- /** A request for an election can overtake the view in which the leader is missing. */
- private static final Duration VIEW_WAIT = Duration.ofMillis(200);
+    /** A request for an election can overtake the view in which the leader is missing. */
+    private static final Duration VIEW_WAIT = Duration.ofMillis(200);
 
- private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private final Map<String, ShardComponents> shardComponents;
     private final int replicationFactor;
@@ -185,12 +185,13 @@ final class NodeRequestHandler {
      */
     private void startElection(NodeRequest.StartElection election) throws IOException {
         long start = System.nanoTime();
- while (node.present().stream().anyMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {
- if (System.nanoTime() - start > VIEW_WAIT.toNanos()) {
- return;
- }
- LockSupport.parkNanos(POLL_INTERVAL.toNanos());
- }
- membership(election.shard()).startElection(election.formerLeader());
+        while (node.present().stream()
+                .anyMatch(each -> each.peerId().equals(election.formerLeader()) && each.isFit())) {
+            if (System.nanoTime() - start > VIEW_WAIT.toNanos()) {
+                return;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        membership(election.shard()).startElection(election.formerLeader());
     }
 }

@@ -91,7 +91,12 @@ final class VoterCoordinator {
                 .map(shard -> voters(shard.getKey(), shard.getValue()))
                 .toList();
         for (VoterChange change : VoterPlacement.propose(
-                replicationFactor, zones, reachable, peersOf(present, NodeInfo::mayLead), longUnreachable(now), settled)) {
+                replicationFactor,
+                zones,
+                reachable,
+                peersOf(present, NodeInfo::mayLead),
+                longUnreachable(now),
+                settled)) {
             askedNanos = now;
             Optional<String> leader = shards.get(change.shard()).leader();
             present.stream()

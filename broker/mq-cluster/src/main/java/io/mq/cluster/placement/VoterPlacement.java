@@ -42,7 +42,12 @@ public final class VoterPlacement {
     private final Map<String, Integer> votes = new HashMap<>();
 
     private VoterPlacement(
-            int factor, Zones zones, Set<String> present, Set<String> eligible, Set<String> gone, Collection<ShardVoters> shards) {
+            int factor,
+            Zones zones,
+            Set<String> present,
+            Set<String> eligible,
+            Set<String> gone,
+            Collection<ShardVoters> shards) {
         this.factor = factor;
         this.zones = zones;
         this.present = present;
@@ -62,7 +67,12 @@ public final class VoterPlacement {
      * @return at most one change per shard, sorted by shard name; a leader is never demoted
      */
     public static List<VoterChange> propose(
-            int factor, Zones zones, Set<String> present, Set<String> eligible, Set<String> gone, Collection<ShardVoters> shards) {
+            int factor,
+            Zones zones,
+            Set<String> present,
+            Set<String> eligible,
+            Set<String> gone,
+            Collection<ShardVoters> shards) {
         VoterPlacement placement = new VoterPlacement(factor, zones, present, eligible, gone, shards);
         List<VoterChange> changes = new ArrayList<>();
         for (ShardVoters shard : placement.shards.values()) {

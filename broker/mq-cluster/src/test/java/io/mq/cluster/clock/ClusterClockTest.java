@@ -38,7 +38,8 @@ class ClusterClockTest {
             clock = new ClusterClock(
                     () -> Instant.ofEpochMilli(now + skew - suspended), () -> origin + (now - suspended) * 1_000_000);
             monitor = new ClockMonitor(
-                    clock, (other, timeout) -> nodes.get(Integer.parseInt(other)).respond());
+                    clock,
+                    (other, timeout) -> nodes.get(Integer.parseInt(other)).respond());
             nodes.add(this);
         }
 
@@ -52,7 +53,8 @@ class ClusterClockTest {
 
         /** Returns the errors of the earliest and the latest time. */
         List<Long> errors() {
-            return List.of(clock.earliest().millis() - now, clock.latest().instant().toEpochMilli() - now);
+            return List.of(
+                    clock.earliest().millis() - now, clock.latest().instant().toEpochMilli() - now);
         }
     }
 
@@ -60,7 +62,11 @@ class ClusterClockTest {
         now += 1000;
         for (Node node : view) {
             node.monitor.step(
-                    Stream.of(view).map(each -> each.id).filter(id -> !id.equals(node.id)).toList(), false);
+                    Stream.of(view)
+                            .map(each -> each.id)
+                            .filter(id -> !id.equals(node.id))
+                            .toList(),
+                    false);
         }
     }
 

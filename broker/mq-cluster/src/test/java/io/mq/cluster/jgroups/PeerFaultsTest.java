@@ -52,7 +52,8 @@ class PeerFaultsTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    private final List<HostAndPort> addresses = Stream.generate(() -> new HostAndPort("127.0.0.1", LoopbackPorts.free()))
+    private final List<HostAndPort> addresses = Stream.generate(
+                    () -> new HostAndPort("127.0.0.1", LoopbackPorts.free()))
             .limit(3)
             .toList();
     private final List<JChannel> channels = new ArrayList<>();
@@ -85,7 +86,8 @@ class PeerFaultsTest {
     }
 
     private static void awaitViewOf(List<JChannel> members) {
-        await().atMost(SOON).until(() -> members.stream().allMatch(each -> each.getView().size() == members.size()));
+        await().atMost(SOON)
+                .until(() -> members.stream().allMatch(each -> each.getView().size() == members.size()));
     }
 
     private static <T extends Protocol> T protocol(JChannel channel, Class<T> type) {
@@ -111,7 +113,8 @@ class PeerFaultsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void frozenPeerBlocksNeitherResponsesNorHeartbeatsNorViews(boolean hasTls, @TempDir Path directory) throws Exception {
+    void frozenPeerBlocksNeitherResponsesNorHeartbeatsNorViews(boolean hasTls, @TempDir Path directory)
+            throws Exception {
         connectAll(hasTls ? TestAuthority.create(directory.resolve("ca")).certificates() : Optional.empty());
         JChannel sender = channels.get(0);
         JChannel healthy = channels.get(1);
@@ -136,8 +139,8 @@ class PeerFaultsTest {
         int received = heartbeats.getHeartbeatsReceived();
         await().atMost(SOON).until(() -> heartbeats.getHeartbeatsReceived() >= received + 3);
 
-        assertThat(thread.submit(() ->
-                        protocol(sender, GMS.class).up(new Event(Event.SUSPECT, List.of(frozen.getAddress())))))
+        assertThat(thread.submit(
+                        () -> protocol(sender, GMS.class).up(new Event(Event.SUSPECT, List.of(frozen.getAddress())))))
                 .succeedsWithin(SOON);
         awaitViewOf(List.of(sender, healthy));
     }
@@ -161,7 +164,12 @@ class PeerFaultsTest {
 
         // A change of the seed's text stands in for a change of its DNS record.
         protocol(late, TCPPING.class)
-                .setValue("initial_hosts_str", "127.0.0.1[%d],127.0.0.1[%d]".formatted(addresses.get(0).port(), addresses.get(1).port()));
+                .setValue(
+                        "initial_hosts_str",
+                        "127.0.0.1[%d],127.0.0.1[%d]"
+                                .formatted(
+                                        addresses.get(0).port(),
+                                        addresses.get(1).port()));
 
         awaitViewOf(channels);
         assertThat(late.getView().getMembers()).endsWith(late.getAddress());

@@ -64,7 +64,8 @@ public final class ClusterConfigs {
         return copy(config, config.shards(), config.snapshotBytesPerSecond(), zone);
     }
 
-    private static ClusterConfig copy(ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond, String zone) {
+    private static ClusterConfig copy(
+            ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond, String zone) {
         return new ClusterConfig(
                 config.nodeId(),
                 config.address(),

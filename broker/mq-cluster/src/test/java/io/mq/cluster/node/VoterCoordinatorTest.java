@@ -129,7 +129,18 @@ class VoterCoordinatorTest {
             String nodeId = "n" + (nodes.size() + 1);
             NodeAddresses addresses = new NodeAddresses(nodeId, "grpc", "http", true, zone);
             NodeInfo node = new NodeInfo(
-                    addresses, nodeId + ".1", Optional.empty(), "cluster", "raft", true, false, true, 1, 1, 1, Set.of());
+                    addresses,
+                    nodeId + ".1",
+                    Optional.empty(),
+                    "cluster",
+                    "raft",
+                    true,
+                    false,
+                    true,
+                    1,
+                    1,
+                    1,
+                    Set.of());
             nodes.add(NodeInfo.decode(node.encoded()));
         }
         return nodes;

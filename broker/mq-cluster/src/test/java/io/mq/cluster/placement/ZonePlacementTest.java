@@ -109,7 +109,10 @@ class ZonePlacementTest {
             Set<String> seen = new HashSet<>();
             List<VoterChange> changes;
             do {
-                assertThat(seen.add(shards.values().stream().map(ShardVoters::voters).toList().toString()))
+                assertThat(seen.add(shards.values().stream()
+                                .map(ShardVoters::voters)
+                                .toList()
+                                .toString()))
                         .as("no placement repeats")
                         .isTrue();
                 shards.replaceAll((name, shard) -> elect(shard, gone));
@@ -141,7 +144,11 @@ class ZonePlacementTest {
         private ShardVoters elect(ShardVoters shard, Set<String> gone) {
             List<String> able = new ArrayList<>(without(shard.voters(), gone));
             Collections.shuffle(able, random);
-            return new ShardVoters(shard.shard(), shard.voters(), shard.observers(), able.stream().findFirst());
+            return new ShardVoters(
+                    shard.shard(),
+                    shard.voters(),
+                    shard.observers(),
+                    able.stream().findFirst());
         }
 
         private void follow(VoterChange change, Set<String> gone) {

@@ -190,7 +190,9 @@ public final class BrokerStatus {
 
     /** Returns the warnings for the operator. Each includes the recommended action. */
     public List<String> warnings() {
-        return Stream.concat(warningSources.stream().flatMap(source -> source.get().stream()), new RetentionHold(shards).warning().stream())
+        return Stream.concat(
+                        warningSources.stream().flatMap(source -> source.get().stream()),
+                        new RetentionHold(shards).warning().stream())
                 .toList();
     }
 

@@ -80,7 +80,9 @@ public final class Router {
     private boolean acceptsPublishesAsFollower() {
         return shards.count() > 1
                 && !catalog.isLagging()
-                && membership.filter(node -> node.isMember() && node.isClockSet()).isPresent()
+                && membership
+                        .filter(node -> node.isMember() && node.isClockSet())
+                        .isPresent()
                 && shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }
 }

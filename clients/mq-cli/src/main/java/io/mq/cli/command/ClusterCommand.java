@@ -29,7 +29,14 @@ public record ClusterCommand(CliInvocation call) {
         call.show(
                 Json.of("nodes", nodes),
                 report -> nodes.forEach(node -> report.fields(
-                                node, "nodeId", "zone", "version", "uptimeSeconds", "grpcAddress", "httpAddress", "problems")
+                                node,
+                                "nodeId",
+                                "zone",
+                                "version",
+                                "uptimeSeconds",
+                                "grpcAddress",
+                                "httpAddress",
+                                "problems")
                         .table(node.objects("memory"), "name", "usedBytes", "limitBytes", "refusals", "content")));
     }
 
