@@ -36,6 +36,8 @@ public final class Cluster implements Closeable {
     public enum Feature {
         /** Each node's data is on a {@link SmallDisk}. */
         DISKS,
+        /** Each node runs with a {@link FaultShim}. */
+        SHIMS,
         /** Records a {@link ClassArchive} first. This takes half a minute, but speeds up every later node start. */
         QUICK_STARTS,
         /** All connections use TLS, and clients must authenticate. */
@@ -62,12 +64,11 @@ public final class Cluster implements Closeable {
             for (int i = 0; i < count; i++) {
                 addresses.add(NodeAddress.choose(i, network.host(i)));
             }
-            String seeds = String.join(
-                    ",", addresses.stream().map(NodeAddress::cluster).toList());
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions nodeOptions =
-                        nodeOptions(common, options.directory(), network.commandPrefix(i), own, seeds, count);
+                ServerOptions nodeOptions = common.inDirectory(options.directory().resolve(own.id()))
+                        .launchedBy(network.commandPrefix(i))
+                        .withArguments(arguments(own, addresses));
                 Optional<SmallDisk> disk =
                         features.contains(Feature.DISKS) ? Optional.of(disk(nodeOptions)) : Optional.empty();
                 cluster.nodes.add(new Node(i, own, nodeOptions, disk));
@@ -76,6 +77,9 @@ public final class Cluster implements Closeable {
                 cluster.secure(options.directory().resolve("authority"));
             }
             for (Node node : cluster.nodes) {
+                if (features.contains(Feature.SHIMS)) {
+                    node.installShim();
+                }
                 cluster.start(node);
             }
             return cluster;
@@ -90,16 +94,14 @@ public final class Cluster implements Closeable {
         return SmallDisk.mount(options.directory().resolve("disk.image"), options.dataDirectory());
     }
 
-    private static ServerOptions nodeOptions(
-            ServerOptions common, Path directory, List<String> launcher, NodeAddress own, String seeds, int count) {
+    private static String[] arguments(NodeAddress own, List<NodeAddress> all) {
         List<String> arguments = new ArrayList<>(
                 List.of("--addr", own.grpc(), "--http-addr", own.http(), "--data-dir", "data", "--node-id", own.id()));
-        if (count > 1) {
+        if (all.size() > 1) {
+            String seeds = String.join(",", all.stream().map(NodeAddress::cluster).toList());
             arguments.addAll(List.of("--cluster-addr", own.cluster(), "--cluster-seeds", seeds));
         }
-        return common.inDirectory(directory.resolve(own.id()))
-                .launchedBy(launcher)
-                .withArguments(arguments.toArray(String[]::new));
+        return arguments.toArray(String[]::new);
     }
 
     /**
@@ -155,9 +157,30 @@ public final class Cluster implements Closeable {
         node.launch();
     }
 
+    /** Gives a stopped node a new cluster port. Every node gets the new list of seeds at its next start. */
+    public void changeClusterAddress(Node moved) {
+        List<NodeAddress> addresses = nodes.stream()
+                .map(node -> node.equals(moved) ? node.address().withNewClusterPort() : node.address())
+                .toList();
+        for (Node node : nodes) {
+            NodeAddress own = addresses.get(node.number());
+            node.configure(own, arguments(own, addresses));
+        }
+    }
+
     /** Returns the leader of the first shard, according to the nodes' logs. */
     public Optional<Node> leader() {
-        return find(RolesInLogs.leader(nodes.stream().map(Node::log)));
+        return leader(0);
+    }
+
+    /** Returns the leader of a shard, according to the nodes' logs. */
+    public Optional<Node> leader(int shard) {
+        return find(RolesInLogs.leader(shard, nodes.stream().map(Node::log)));
+    }
+
+    /** Returns how often a shard has elected a leader, according to the nodes' logs. */
+    public long elections(int shard) {
+        return RolesInLogs.elections(shard, nodes.stream().map(Node::log));
     }
 
     /** Asks the first node for the leader of the first shard. Fails if there is none. */

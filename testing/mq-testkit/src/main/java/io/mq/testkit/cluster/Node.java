@@ -28,7 +28,7 @@ public final class Node {
     private static final int LAST_LINES = 25;
 
     private final int number;
-    private final NodeAddress address;
+    private NodeAddress address;
     private ServerOptions options;
 
     /** The node's own file system, or empty if the node stores its data on the machine's file system. */
@@ -37,6 +37,7 @@ public final class Node {
     /** The directory of the CAs that sign the node's certificates; empty if the node is not secured. */
     private Optional<Path> authority = Optional.empty();
 
+    private Optional<FaultShim> shim = Optional.empty();
     private Login login = Login.NONE;
     private HttpClient http = login.http();
 
@@ -99,6 +100,31 @@ public final class Node {
     /** Sets the server jar for later starts. */
     public void runJar(Path jar) {
         options = options.withJar(jar);
+    }
+
+    NodeAddress address() {
+        return address;
+    }
+
+    /** Sets the addresses, and the arguments that name them, for later starts. */
+    void configure(NodeAddress own, String... arguments) {
+        address = own;
+        options = options.withArguments(arguments);
+    }
+
+    /** Preloads a {@link FaultShim} from the next start. */
+    void installShim() throws IOException {
+        shim = Optional.of(FaultShim.build(options.directory()));
+        options = options.launchedBy(Stream.concat(options.launcher().stream(), FaultShim.COMMAND_PREFIX.stream()).toList());
+    }
+
+    /**
+     * Returns the control of the node's fsync calls and clock.
+     *
+     * @throws IllegalStateException if it has none
+     */
+    public FaultShim shim() {
+        return shim.orElseThrow(() -> new IllegalStateException(id() + " runs without the fault shim"));
     }
 
     void launch() throws IOException {
@@ -227,15 +253,24 @@ public final class Node {
 
     /** Returns whether the node passes its readiness check. */
     public boolean isReady() throws InterruptedException {
+        return passes("ready");
+    }
+
+    /** Returns whether the node passes its liveness check. */
+    public boolean isLive() throws InterruptedException {
+        return passes("live");
+    }
+
+    private boolean passes(String check) throws InterruptedException {
         try {
-            return askReadiness().statusCode() == 200;
+            return askHealth(check).statusCode() == 200;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private HttpResponse<String> askReadiness() throws IOException, InterruptedException {
-        HttpRequest request = request("/health/ready").timeout(RESPONSE_TIMEOUT).build();
+    private HttpResponse<String> askHealth(String check) throws IOException, InterruptedException {
+        HttpRequest request = request("/health/" + check).timeout(RESPONSE_TIMEOUT).build();
         return http.send(request, BodyHandlers.ofString());
     }
 
@@ -243,7 +278,7 @@ public final class Node {
     String describe() throws InterruptedException {
         String health;
         try {
-            HttpResponse<String> response = askReadiness();
+            HttpResponse<String> response = askHealth("ready");
             health = response.statusCode() + " " + response.body();
         } catch (IOException e) {
             health = "no response: " + e;

@@ -4,7 +4,7 @@ import io.mq.testkit.process.Ports;
 import java.io.IOException;
 
 /**
- * The addresses of a node, which do not change at a restart.
+ * The addresses of a node.
  *
  * @param id the node id
  * @param grpc the gRPC {@code host:port}
@@ -23,5 +23,9 @@ record NodeAddress(String id, String grpc, String http, String cluster) {
                 "%s:%d".formatted(host, Ports.free()),
                 "%s:%d".formatted(host, Ports.free()),
                 "%s:%d".formatted(host, Ports.freeInARow(2)));
+    }
+
+    NodeAddress withNewClusterPort() {
+        return new NodeAddress(id, grpc, http, cluster.replaceFirst("\\d+$", Integer.toString(Ports.freeInARow(2))));
     }
 }

@@ -16,13 +16,15 @@ public final class Programs {
      * @throws IOException if the program is missing or fails; the message includes its output
      */
     public static String run(String line) throws IOException {
-        Process process = new ProcessBuilder(List.of(line.split(" ")))
-                .redirectErrorStream(true)
-                .start();
+        return run(List.of(line.split(" ")));
+    }
+
+    static String run(List<String> command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();
         if (status != 0) {
-            throw new IOException("'%s' exited with status %d: %s".formatted(line, status, printed.strip()));
+            throw new IOException("'%s' exited with status %d: %s".formatted(String.join(" ", command), status, printed.strip()));
         }
         return printed;
     }

@@ -10,12 +10,6 @@ import java.util.stream.Stream;
 final class RolesInLogs {
 
     /**
-     * Matches the log line that names the leader of shard 0, which holds the catalog. The leader appears as its node
-     * id, a dot and a number.
-     */
-    private static final Pattern LEADS = Pattern.compile("Shard 0, term (\\d+): (\\S+)\\.[^.\\s]+ leads");
-
-    /**
      * Matches the log line with a JGroups membership view. Captures the view's number and its first member, which is
      * the cluster coordinator.
      */
@@ -24,9 +18,22 @@ final class RolesInLogs {
 
     private RolesInLogs() {}
 
-    /** Returns the node id of shard 0's leader in the latest logged term. */
-    static Optional<String> leader(Stream<String> logs) {
-        return latest(LEADS, logs);
+    /** Returns the node id of a shard's leader in the latest logged term. */
+    static Optional<String> leader(int shard, Stream<String> logs) {
+        return latest(leads(shard), logs);
+    }
+
+    /** Returns the number of terms in which a shard had a leader. */
+    static long elections(int shard, Stream<String> logs) {
+        return logs.flatMap(log -> leads(shard).matcher(log).results())
+                .map(RolesInLogs::number)
+                .distinct()
+                .count();
+    }
+
+    /** Matches the log line that names a shard's leader, which appears as its node id, a dot and a number. */
+    private static Pattern leads(int shard) {
+        return Pattern.compile("Shard " + shard + ", term (\\d+): (\\S+)\\.[^.\\s]+ leads");
     }
 
     /** Returns the node id of the cluster coordinator, according to the latest logged membership view. */
