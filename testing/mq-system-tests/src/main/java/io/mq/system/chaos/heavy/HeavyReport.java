@@ -9,6 +9,7 @@ import java.util.List;
  * The result of {@code mq chaos --heavy}. The run ends after the first round that finds a defect.
  *
  * @param rounds the number of rounds, including a failed one
+ * @param host the delays outside the servers in the round with the longest stall
  * @param operations the operations of the last round, with their sizes
  * @param logs the directory with a subdirectory for each node
  */
@@ -17,6 +18,7 @@ public record HeavyReport(
         int rounds,
         long promisesChecked,
         long longestStallMillis,
+        HostStalls host,
         List<String> findings,
         List<String> operations,
         String logs)
@@ -44,8 +46,8 @@ public record HeavyReport(
     @Override
     public String toText() {
         if (isGood()) {
-            return "%d clean rounds with seed %d: %d acknowledgements checked, longest bystander delay %d ms"
-                    .formatted(rounds, seed, promisesChecked, longestStallMillis);
+            return "%d clean rounds with seed %d: %d acknowledgements checked, longest bystander delay %d ms (%s)"
+                    .formatted(rounds, seed, promisesChecked, longestStallMillis, host.describe());
         }
         return """
                 FAILED in round %d of seed %d

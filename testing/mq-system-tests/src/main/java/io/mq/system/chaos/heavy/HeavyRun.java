@@ -74,12 +74,14 @@ public final class HeavyRun extends Campaign<HeavyReport> {
 
     private List<Operation> operations;
     private Cluster cluster;
+    private HostProbe hostProbe;
 
     /** Holds the findings of the latest round, or those of the start before the first round. */
     private Round latest;
 
     private long promisesChecked;
     private Duration longestStall = Duration.ZERO;
+    private HostStalls hostAtLongestStall = HostStalls.NONE;
 
     public HeavyRun(
             HeavyOptions options,
@@ -110,6 +112,8 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         }
         cluster = Cluster.launch(serverOptions(), new LoopbackNetwork(), nodes, features);
         closeAtEnd(cluster);
+        hostProbe = HostProbe.start(directory);
+        closeAtEnd(hostProbe);
         latest = new Round(cluster.nodes());
         awaitReady(latest);
     }
@@ -136,6 +140,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
                 Math.max(1, roundsStarted()),
                 promisesChecked,
                 longestStall.toMillis(),
+                hostAtLongestStall,
                 latest.findings(),
                 previous.stream().map(Application::toString).toList(),
                 directory.toString());
@@ -182,6 +187,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         long startNanos = System.nanoTime();
         Node victim = choices.oneOf(cluster.nodes());
         startObservers(round, choices.oneOf(cluster.nodes()));
+        var unused = hostProbe.take();
         List<Application> applications = new ArrayList<>();
         List<CompletableFuture<Void>> load = startDeletions(round);
         for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
@@ -195,7 +201,8 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         awaitLoad(
                 round, load, Duration.ofMillis(choices.between(500 * options.loadSeconds, 1000 * options.loadSeconds)));
         reportDeaths(round);
-        Duration stall = checkStalls(round);
+        HostStalls host = hostProbe.take();
+        Duration stall = checkStalls(round, host);
         round.endByKilling(victim);
         if (round.findings().isEmpty()) {
             restartAndCheck(round, victim, applications, operations.contains(Operation.FULL_DISK));
@@ -203,13 +210,14 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         previous.forEach(app -> deletions.addAll(app.deletions()));
         previous = applications;
         progress.printf(
-                "round %d: %s; %d s, bystander delay %d ms, refusals %s%n",
+                "round %d: %s; %d s, bystander delay %d ms (%s), refusals %s%n",
                 number,
                 applications.stream()
                         .map(app -> "%s: %d calls".formatted(app.name(), app.answeredCalls()))
                         .toList(),
                 Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
                 stall.toMillis(),
+                host.describe(),
                 round.refusals());
     }
 
@@ -303,7 +311,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         return stall.compareTo(Duration.ofSeconds(options.stallSeconds)) > 0;
     }
 
-    private Duration checkStalls(Round round) {
+    private Duration checkStalls(Round round, HostStalls host) {
         Duration longest = Duration.ZERO;
         for (Map.Entry<String, Duration> bystander : round.longestStalls().entrySet()) {
             Duration stall = bystander.getValue();
@@ -315,7 +323,10 @@ public final class HeavyRun extends Campaign<HeavyReport> {
             }
             longest = stall.compareTo(longest) > 0 ? stall : longest;
         }
-        longestStall = longest.compareTo(longestStall) > 0 ? longest : longestStall;
+        if (longest.compareTo(longestStall) > 0) {
+            longestStall = longest;
+            hostAtLongestStall = host;
+        }
         return longest;
     }
 

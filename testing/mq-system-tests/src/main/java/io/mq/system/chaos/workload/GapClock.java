@@ -39,4 +39,9 @@ public final class GapClock {
     public synchronized long longestMillis() {
         return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }
+
+    /** Like {@link #longestMillis}, but includes an interruption that is still ongoing. */
+    public synchronized long longestMillisAt(long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(Math.max(longestNanos, nowNanos - lastNanos));
+    }
 }
