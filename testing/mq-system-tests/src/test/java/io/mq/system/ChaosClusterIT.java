@@ -52,6 +52,7 @@ class ChaosClusterIT {
                 .run();
 
         assertThat(report.stuck()).as("stuck, seed %d", SEED).isEmpty();
+        assertThat(report.outages()).as("outages, seed %d", SEED).isEmpty();
         assertThat(report.lost()).as("lost, seed %d", SEED).isZero();
         assertThat(report.reordered()).as("reordered, seed %d", SEED).isZero();
         assertThat(report.divergent()).as("divergent, seed %d", SEED).isZero();

@@ -8,7 +8,8 @@ import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyRun;
 import io.mq.system.chaos.ledger.LedgerRun;
-import io.mq.system.chaos.workload.Calls;
+import io.mq.system.chaos.progress.ProgressCheck;
+import io.mq.system.chaos.workload.TieredTopics;
 import io.mq.testkit.cluster.IsolatedJvm;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.NamespaceNetwork;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -59,7 +61,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final int HELP_WIDTH = 100;
 
     private static final String NEEDED =
-            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices";
+            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices; hung-disk, slow-disk and clock faults need Linux, gcc and the C library's headers";
 
     @Option(
             names = "--rounds",
@@ -113,6 +115,13 @@ public final class ChaosCommand implements Callable<Integer> {
     private List<String> faults;
 
     @Option(
+            names = "--gap-seconds",
+            paramLabel = "N",
+            description =
+                    "With --nodes: how long a shard may make no progress while a fault lasts. A longer gap fails the run, which still continues. Default: ${DEFAULT-VALUE}.")
+    private int gapSeconds = ProgressCheck.GAP_SECONDS_DEFAULT;
+
+    @Option(
             names = "--upgrade-from",
             paramLabel = "JAR",
             description =
@@ -134,10 +143,10 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--store",
             paramLabel = "KIND",
             description =
-                    "With --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
+                    "With --nodes, --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
     private TestStore.Kind store;
 
-    @Option(names = "--tiered", description = "With --disaster or --heavy: give topics a local retention of 1 s.")
+    @Option(names = "--tiered", description = "With --nodes, --disaster or --heavy: give topics a local retention of 1 s.")
     private boolean isTiered;
 
     @Option(
@@ -185,12 +194,12 @@ public final class ChaosCommand implements Callable<Integer> {
         return Stream.of(
                         Stream.of("", "Faults:"),
                         Arrays.stream(FaultKind.values())
-                                .map(kind -> "  %-17s %s".formatted(kind.text(), kind.description())),
+                                .map(kind -> "  %-18s %s".formatted(kind.text(), kind.description())),
                         Stream.of(
                                 "",
-                                "The last four need Linux, root, ip and util-linux: each node then runs in its own network",
+                                "Network faults need Linux, root, ip and util-linux: each node then runs in its own network",
                                 "namespace. full-disk needs root, mkfs.ext4 and loop devices: each node then stores its",
-                                "data on its own file system."))
+                                "data on its own file system. The other disk faults and the clock faults need Linux and gcc."))
                 .flatMap(Function.identity());
     }
 
@@ -237,14 +246,17 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (!campaigns.isEmpty()) {
             for (String option :
-                    List.of("--servers", "--consumers", "--groups", "--faults", "--upgrade-from", "--secure")) {
+                    List.of("--servers", "--consumers", "--groups", "--faults", "--gap-seconds", "--upgrade-from", "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw bad(campaigns.get(0) + " has its own clients and faults; omit " + option);
                 }
             }
         }
-        if (heavy == null && disaster == null && (store != null || isTiered)) {
-            throw bad("--store and --tiered require --disaster or --heavy");
+        if (heavy == null && disaster == null && (nodes == 1 || isLedger) && (store != null || isTiered)) {
+            throw bad("--store and --tiered require --disaster, --heavy, or a cluster (--nodes 3) without --ledger");
+        }
+        if (gapSeconds < 1) {
+            throw bad("--gap-seconds=%d: must be at least 1".formatted(gapSeconds));
         }
         if (heavy != null) {
             heavy.findProblem().ifPresent(problem -> {
@@ -274,9 +286,11 @@ public final class ChaosCommand implements Callable<Integer> {
         if (!hasQueueWorkers() && !hasTransactions() && !consumers.equals("log")) {
             throw bad("--consumers=%s: unknown kind; use log, queue or transactions".formatted(consumers));
         }
-        if (!consumers.equals("log") && (groups > 0 || released != null)) {
-            throw bad("--groups and --upgrade-from require log groups, so they cannot be combined with --consumers "
-                    + consumers);
+        if (!consumers.equals("log") && groups > 0) {
+            throw bad("--groups requires log groups, so it cannot be combined with --consumers " + consumers);
+        }
+        if (hasQueueWorkers() && released != null) {
+            throw bad("--upgrade-from cannot be combined with --consumers queue; use log or transactions");
         }
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
@@ -306,31 +320,29 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private TopicConfig topicDefaults() {
         return isTiered
-                ? TopicConfig.newBuilder().setLocalRetention(Calls.millis(1000)).build()
+                ? TieredTopics.CONFIG
                 : TopicConfig.getDefaultInstance();
     }
 
     private Report runCampaign(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
-        if (namedCampaigns().isEmpty()) {
-            return nodes == 1
-                    ? runServers(workingDirectory, chosenSeed, progress)
-                    : runCluster(workingDirectory, chosenSeed, progress);
-        }
         if (disaster == null && store == null && !isTiered) {
-            return runNamed(workingDirectory, Map.of(), chosenSeed, progress);
+            return runWithStore(workingDirectory, Map.of(), chosenSeed, progress);
         }
         try (TestStore opened =
                 TestStore.open(store == null ? TestStore.Kind.FILE : store, workingDirectory.resolve("store"))) {
-            return runNamed(workingDirectory, opened.settings(), chosenSeed, progress);
+            return runWithStore(workingDirectory, opened.settings(), chosenSeed, progress);
         }
     }
 
-    private Report runNamed(Path root, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
+    private Report runWithStore(Path root, Map<String, String> storeSettings, long chosenSeed, PrintStream progress)
             throws Exception {
+        Map<String, String> all = allSettings(storeSettings);
+        if (namedCampaigns().isEmpty()) {
+            return nodes == 1 ? runServers(root, chosenSeed, progress) : runCluster(root, all, chosenSeed, progress);
+        }
         progress.printf(
                 "mq chaos %s: %d rounds on %d node(s), seed %d, in %s%n",
                 namedCampaigns().get(0), rounds, nodes, chosenSeed, root);
-        Map<String, String> all = allSettings(storeSettings);
         if (isLedger) {
             return new LedgerRun(root, nodes, all, rounds, chosenSeed, progress).run();
         }
@@ -345,7 +357,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return ChaosReport.sum(run(workingDirectory, chosenSeed, progress), chosenSeed);
     }
 
-    private Report runCluster(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
+    private Report runCluster(Path workingDirectory, Map<String, String> all, long chosenSeed, PrintStream progress) throws Exception {
         try (Network network = IsolatedJvm.isCurrent() ? NamespaceNetwork.open(nodes) : new LoopbackNetwork()) {
             List<FaultKind> kinds = faultKinds(network, progress);
             progress.printf(
@@ -353,7 +365,11 @@ public final class ChaosCommand implements Callable<Integer> {
                     rounds, nodes, shards, chosenSeed, workingDirectory, texts(kinds));
             ClusterRun run = new ClusterRun(
                             workingDirectory, nodes, shards, network, rounds, kinds, chosenSeed, progress)
-                    .with(settings);
+                    .with(all)
+                    .withGapMax(Duration.ofSeconds(gapSeconds));
+            if (isTiered) {
+                run.tiered();
+            }
             if (isSecured) {
                 run.secured();
             }
@@ -390,7 +406,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         impossible.retainAll(asked);
         if (!impossible.isEmpty()) {
-            throw bad("--faults: this machine does not support %s; %s; run as root or omit these faults"
+            throw bad("--faults: this machine does not support %s; %s; provide that or omit these faults"
                     .formatted(texts(impossible), NEEDED));
         }
         return asked;

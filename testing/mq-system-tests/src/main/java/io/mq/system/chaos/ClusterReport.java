@@ -1,7 +1,10 @@
 package io.mq.system.chaos;
 
+import com.google.gson.Gson;
 import io.mq.system.chaos.campaign.Report;
 import io.mq.system.chaos.workload.QueueReport;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The result of a chaos run on a cluster.
@@ -9,6 +12,7 @@ import io.mq.system.chaos.workload.QueueReport;
  * @param rounds the number of completed rounds
  * @param unchecked acknowledged messages that retention deleted before they were checked
  * @param duplicated messages of non-idempotent producers that were stored twice, which is allowed after a retry
+ * @param outages the checks that failed while a fault lasted
  * @param stuck the diagnosis if the run ended because the cluster did not recover; otherwise empty
  * @param residentMegabytesMax the largest resident set size of any node at the end of a round
  */
@@ -22,6 +26,7 @@ public record ClusterReport(
         long divergent,
         QueueReport queue,
         Gaps gaps,
+        List<String> outages,
         String stuck,
         long residentMegabytesMax,
         long seed)
@@ -37,14 +42,14 @@ public record ClusterReport(
     /** Returns whether the checks found no violation and no difference between replicas. */
     @Override
     public boolean isGood() {
-        return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood();
+        return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood() && outages.isEmpty();
     }
 
     @Override
     public String toJson() {
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
                         + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
-                        + "\"consumer_gap_ms\": %s, "
+                        + "\"consumer_gap_ms\": %s, \"gap_ms_during_fault\": %s, \"outages\": %s, "
                         + "\"rss_mib_max\": %d, \"seed\": %d}")
                 .formatted(
                         rounds,
@@ -60,6 +65,8 @@ public record ClusterReport(
                         gaps.producersJson(),
                         gaps.byFaultJson(),
                         gaps.consumersJson(),
+                        gaps.duringFaultsJson(),
+                        new Gson().toJson(outages),
                         residentMegabytesMax,
                         seed);
     }
@@ -74,10 +81,11 @@ public record ClusterReport(
                 duplicated        %,15d   retried because their outcome was unknown
                 reordered         %,15d
                 divergent         %,15d
+                outages           %,15d   checks that failed while a fault lasted
                 %smemory at most    %,15d   MiB per node
                 seed              %15d
 
-                %s""".formatted(
+                %s%s""".formatted(
                         rounds,
                         acknowledged,
                         lost,
@@ -85,9 +93,11 @@ public record ClusterReport(
                         duplicated,
                         reordered,
                         divergent,
+                        outages.size(),
                         queue.toTable(),
                         residentMegabytesMax,
                         seed,
-                        gaps.table());
+                        gaps.table(),
+                        outages.stream().map(outage -> "\nOUTAGE: " + outage).collect(Collectors.joining()));
     }
 }

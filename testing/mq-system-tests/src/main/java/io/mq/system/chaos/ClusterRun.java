@@ -6,6 +6,9 @@ import io.mq.system.chaos.fault.FaultGenerator;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.fault.Upgrade;
 import io.mq.system.chaos.log.LogWorkload;
+import io.mq.system.chaos.progress.FaultGaps;
+import io.mq.system.chaos.progress.ProgressCheck;
+import io.mq.system.chaos.progress.ShardProbes;
 import io.mq.system.chaos.queue.QueueWorkload;
 import io.mq.system.chaos.transaction.TransactionWorkload;
 import io.mq.system.chaos.workload.Client;
@@ -15,6 +18,7 @@ import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Probe;
+import io.mq.system.chaos.workload.TieredTopics;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
@@ -66,7 +70,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
      * The number of messages that must be acknowledged and delivered before the next fault, to show that the cluster
      * works. The fault follows after a further random delay.
      */
-    private static final int MESSAGES_BEFORE_FAULT = 10;
+    private static final int MESSAGES_BEFORE_FAULT = 2;
 
     private static final int SETTLE_MILLIS_MIN = 300;
     private static final int SETTLE_MILLIS_MAX = 1500;
@@ -110,11 +114,15 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     private Optional<Path> released = Optional.empty();
 
     private boolean isSecured;
+    private boolean isTiered;
+    private Duration gapMax = Duration.ofSeconds(ProgressCheck.GAP_SECONDS_DEFAULT);
     private int rebalancingGroups;
     private Map<String, String> settings = Map.of();
 
     private Cluster cluster;
     private FaultGenerator faults;
+    private ShardProbes shardProbes;
+    private Optional<TieredTopics> tieredTopics = Optional.empty();
     private String stuck = "";
     private long residentMegabytesMax;
 
@@ -152,7 +160,9 @@ public final class ClusterRun extends Campaign<ClusterReport> {
      */
     public ClusterRun upgradingFrom(Path jar) {
         released = Optional.of(jar);
-        workload = LogWorkload.light(seed, rebalancingGroups);
+        if (workload instanceof LogWorkload) {
+            workload = LogWorkload.light(seed, rebalancingGroups);
+        }
         return this;
     }
 
@@ -187,6 +197,18 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         return this;
     }
 
+    /** Uses tiered storage for the topics. The settings must name an object store. */
+    public ClusterRun tiered() {
+        isTiered = true;
+        return this;
+    }
+
+    /** Sets how long a client may go without progress while a fault lasts. */
+    public ClusterRun withGapMax(Duration limit) {
+        gapMax = limit;
+        return this;
+    }
+
     /** Enables TLS and authentication for servers and clients. */
     public ClusterRun secured() {
         isSecured = true;
@@ -201,8 +223,12 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         cluster.awaitReady(Fault.READY_LIMIT);
         try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
             workload.create(connection);
+            shardProbes = ShardProbes.create(connection, shards, workload instanceof TransactionWorkload);
+            if (isTiered) {
+                tieredTopics = Optional.of(TieredTopics.enable(connection));
+            }
         }
-        faults = new FaultGenerator(cluster, kinds, random);
+        faults = new FaultGenerator(cluster, shards, kinds, random);
     }
 
     @Override
@@ -237,6 +263,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 findings.divergentCount(),
                 workload.queueReport(),
                 gaps,
+                findings.outages(),
                 stuck,
                 residentMegabytesMax,
                 seed);
@@ -246,6 +273,9 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         if (kinds.contains(FaultKind.FULL_DISK)) {
             features.add(Feature.DISKS);
+        }
+        if (kinds.stream().anyMatch(FaultKind::needsShim)) {
+            features.add(Feature.SHIMS);
         }
         if (ClassArchive.isWorthIt(rounds) && released.isEmpty()) {
             features.add(Feature.QUICK_STARTS);
@@ -259,7 +289,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
 
     /**
      * Returns the server options. Segments are small, so that some faults occur while a segment is being created or
-     * deleted.
+     * deleted. Only full segments are tiered, so the workloads that write little then get even smaller ones.
      */
     private ServerOptions options() {
         return ServerOptions.in(directory)
@@ -268,36 +298,46 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                         "mq.checkpoint.interval",
                         released.isPresent() ? UPGRADE_CHECKPOINT_INTERVAL : CHECKPOINT_INTERVAL)
                 .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")
-                .with("mq.storage.segment-bytes", "1MiB")
+                .with("mq.storage.segment-bytes", isTiered && !(workload instanceof LogWorkload) ? "64KiB" : "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
                 .with(settings);
     }
 
     private void injectAndCheck(int round, Fault fault) throws IOException, InterruptedException, StuckException {
+        long startNanos = System.nanoTime();
         Instant injectedAt;
+        Optional<FaultGaps> during;
         Gaps.Gap gap;
-        try (FailoverClients clients = new FailoverClients(cluster.login())) {
-            startClients(fault, clients);
-            awaitAcknowledged(MESSAGES_BEFORE_FAULT, "before the fault");
+        try (FailoverClients clients = new FailoverClients(cluster.login());
+                ProgressCheck check = new ProgressCheck(cluster, shardProbes, gapMax, findings, round, fault)) {
+            List<String> healthy = healthyAddresses(fault);
+            startClients(healthy, clients);
+            List<GapClock> all = new ArrayList<>(clocks());
+            all.addAll(check.start(healthy, PROBE_DEADLINE, workload.watcher().gaps()));
+            awaitFirstMessages(all);
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-            fault.inject().run();
-            TimeUnit.MILLISECONDS.sleep(fault.duration().toMillis());
-            fault.repair().run();
+            during = check.run();
             cluster.awaitReady(Fault.READY_LIMIT);
             gap = awaitEndOfGap(fault);
             awaitDelivered();
+        } catch (StuckException e) {
+            progress.printf("round %d: %s: the cluster is stuck%n", round, fault.describe());
+            throw e;
         }
+        during.ifPresent(measured -> gaps.addDuring(fault, measured));
         gaps.add(fault, gap);
         check(anyNode(), round % FULL_CHECK_ROUNDS == 0);
         residentMegabytesMax = Math.max(residentMegabytesMax, cluster.residentMegabytesMax());
         progress.printf(
-                "round %d: %s, %s: gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered%s, %d MiB%n",
+                "round %d: %s, %s, %d s: %s; workload gap %,d ms, for consumers %,d ms, %,d acknowledged, %d lost, %d duplicated, %d reordered%s, %d MiB%n",
                 round,
                 injectedAt,
                 fault.describe(),
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+                during.map(FaultGaps::describe).orElse("no majority"),
                 gap.producerMillis(),
                 gap.consumerMillis(),
                 workload.acknowledged(),
@@ -308,11 +348,15 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 cluster.residentMegabytesMax());
     }
 
-    private void startClients(Fault fault, FailoverClients clients) {
+    /** Returns the addresses of the nodes that a fault spares, or of all nodes if it spares none. */
+    private List<String> healthyAddresses(Fault fault) {
+        List<Node> healthy = new ArrayList<>(cluster.nodes());
+        healthy.removeAll(fault.victims());
+        return addresses(healthy.isEmpty() ? cluster.nodes() : healthy);
+    }
+
+    private void startClients(List<String> healthy, FailoverClients clients) {
         List<String> all = addresses(cluster.nodes());
-        List<Node> healthyNodes = new ArrayList<>(cluster.nodes());
-        healthyNodes.removeAll(fault.victims());
-        List<String> healthy = healthyNodes.isEmpty() ? all : addresses(healthyNodes);
         workload.resume(all, cluster.login(), findings);
         int next = 0;
         for (Client client : workload.clients()) {
@@ -389,12 +433,11 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 .ifPresent(status -> findings.lost(1, "a call failed with a non-retryable status: " + status));
     }
 
-    private void awaitAcknowledged(int messages, String when) throws InterruptedException, StuckException {
-        clocks().forEach(GapClock::begin);
+    private void awaitFirstMessages(List<GapClock> clocks) throws InterruptedException, StuckException {
+        clocks.forEach(GapClock::begin);
         await(
-                () -> clocks().stream().allMatch(clock -> clock.progressCount() >= messages),
-                () -> "all nodes are ready %s, but a producer or consumer has made too little progress"
-                        .formatted(when));
+                () -> clocks.stream().allMatch(clock -> clock.progressCount() >= MESSAGES_BEFORE_FAULT),
+                () -> "all nodes are ready before the fault, but a producer or consumer has made too little progress");
     }
 
     private void await(BooleanSupplier condition, Supplier<String> otherwise)
@@ -413,6 +456,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         try (Connection connection = new Connection(node.grpcAddress(), cluster.login())) {
             if (isFull) {
                 workload.checkAll(connection, findings);
+                shardProbes.checkAll(connection, findings);
             } else {
                 workload.check(connection, findings);
             }
@@ -461,6 +505,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     protected void finish() throws IOException, InterruptedException, StuckException {
         try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
             workload.end(connection, findings, progress);
+            tieredTopics.ifPresent(topics -> progress.println("tiered bytes: " + topics.describe(connection)));
         }
         workload.groups().forEach(group -> group.findSkipped(findings));
         for (Node node : cluster.nodes()) {
@@ -477,6 +522,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 cluster.nodes().stream().map(Node::dataDirectory).toList(),
                 workload.acknowledgedEnds(),
                 workload.wholeTopics(),
+                isTiered,
                 findings);
         progress.printf("%d logs were compared between the nodes%n", logs);
     }

@@ -24,9 +24,10 @@ final class Divergence {
      * @param acknowledgedEnds for each partition, the end offset that every node must have reached
      * @param wholeTopics additional topics from which nothing is deleted, so that every node must have all of their
      *     batches
+     * @param isTiered whether nodes evict segments, so that only the batches that all of them have can be compared
      * @return the number of logs, including side logs, that had batches to compare
      */
-    static int find(List<Path> nodes, List<Long> acknowledgedEnds, List<String> wholeTopics, Findings findings)
+    static int find(List<Path> nodes, List<Long> acknowledgedEnds, List<String> wholeTopics, boolean isTiered, Findings findings)
             throws IOException {
         for (int partition = 0; partition < acknowledgedEnds.size(); partition++) {
             for (Path node : nodes) {
@@ -41,7 +42,7 @@ final class Divergence {
         }
         int compared = compareLogs(nodes, Workload.TOPIC, false, findings);
         for (String topic : wholeTopics) {
-            compared += compareLogs(nodes, topic, true, findings);
+            compared += compareLogs(nodes, topic, !isTiered, findings);
         }
         return compared;
     }

@@ -2,6 +2,7 @@ package io.mq.system.chaos;
 
 import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultKind;
+import io.mq.system.chaos.progress.FaultGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,12 @@ final class Gaps {
 
     /** The gaps in client progress, by kind of fault and by the role of the affected node, such as leader. */
     private final Map<FaultKind, Map<String, List<Gap>>> gaps = new TreeMap<>();
+
+    private final Map<FaultKind, List<FaultGaps>> duringFaults = new TreeMap<>();
+
+    void addDuring(Fault fault, FaultGaps gap) {
+        duringFaults.computeIfAbsent(fault.kind(), kind -> new ArrayList<>()).add(gap);
+    }
 
     void add(Fault fault, Gap gap) {
         gaps.computeIfAbsent(fault.kind(), kind -> new TreeMap<>())
@@ -71,35 +78,65 @@ final class Gaps {
                 .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    private static String json(List<Gap> gaps, ToLongFunction<Gap> millis) {
-        return "{\"n\": %d, \"p50\": %d, \"max\": %d}".formatted(gaps.size(), median(gaps, millis), max(gaps, millis));
+    String duringFaultsJson() {
+        return duringFaults.entrySet().stream()
+                .map(each -> "\"%s\": {\"publish\": %s, \"delivery\": %s, \"transaction\": %s}"
+                        .formatted(
+                                each.getKey().text(),
+                                json(each.getValue(), FaultGaps::publishMillis),
+                                json(each.getValue(), FaultGaps::deliveryMillis),
+                                json(each.getValue(), FaultGaps::transactionMillis)))
+                .collect(Collectors.joining(", ", "{", "}"));
     }
 
-    /** Returns a table with a row for each kind of fault and role. */
+    private static <T> String json(List<T> gaps, ToLongFunction<T> millis) {
+        Spread spread = Spread.of(gaps, millis);
+        return "{\"n\": %d, \"min\": %d, \"p50\": %d, \"max\": %d}"
+                .formatted(gaps.size(), spread.min(), spread.median(), spread.max());
+    }
+
+    /** Returns a table of the probes' gaps by kind of fault, and one of the workload's gaps by kind and role. */
     String table() {
         StringBuilder lines = new StringBuilder("""
-                                                     gap of producers, ms   of consumers, ms
-                fault              victim        rounds        p50        max        p50        max
+                Gaps in the slowest shard while the fault lasted, ms
+                                                        publishes              deliveries            transactions
+                fault              rounds     min     p50     max     min     p50     max     min     p50     max
                 """);
-        gaps.forEach((kind, roles) ->
-                roles.forEach((role, each) -> lines.append("%-18s %-12s %,7d %,10d %,10d %,10d %,10d%n"
-                        .formatted(
-                                kind.text(),
-                                role,
-                                each.size(),
-                                median(each, Gap::producerMillis),
-                                max(each, Gap::producerMillis),
-                                median(each, Gap::consumerMillis),
-                                max(each, Gap::consumerMillis)))));
+        duringFaults.forEach((kind, each) -> lines.append("%-18s %,6d%s%s%s%n"
+                .formatted(
+                        kind.text(),
+                        each.size(),
+                        columns(each, FaultGaps::publishMillis),
+                        columns(each, FaultGaps::deliveryMillis),
+                        columns(each, FaultGaps::transactionMillis))));
+        lines.append("""
+
+                Gaps of the workload until all nodes were ready again, ms
+                                                                     producers               consumers
+                fault              victim       rounds     min     p50     max     min     p50     max
+                """);
+        gaps.forEach((kind, roles) -> roles.forEach((role, each) -> lines.append("%-18s %-12s %,6d%s%s%n"
+                .formatted(
+                        kind.text(),
+                        role,
+                        each.size(),
+                        columns(each, Gap::producerMillis),
+                        columns(each, Gap::consumerMillis)))));
         return lines.toString().stripTrailing();
     }
 
-    private static long median(List<Gap> gaps, ToLongFunction<Gap> millis) {
-        long[] sorted = gaps.stream().mapToLong(millis).sorted().toArray();
-        return sorted.length == 0 ? 0 : sorted[sorted.length / 2];
+    private static <T> String columns(List<T> gaps, ToLongFunction<T> millis) {
+        Spread spread = Spread.of(gaps, millis);
+        return " %,7d %,7d %,7d".formatted(spread.min(), spread.median(), spread.max());
     }
 
-    private static long max(List<Gap> gaps, ToLongFunction<Gap> millis) {
-        return gaps.stream().mapToLong(millis).max().orElse(0);
+    private record Spread(long min, long median, long max) {
+
+        static <T> Spread of(List<T> gaps, ToLongFunction<T> millis) {
+            long[] sorted = gaps.stream().mapToLong(millis).sorted().toArray();
+            return sorted.length == 0
+                    ? new Spread(0, 0, 0)
+                    : new Spread(sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
+        }
     }
 }

@@ -25,7 +25,7 @@ final class ReplicaFiles {
         this.topic = topic;
     }
 
-    /** Returns the end offset of a partition, or 0 if it has no messages. */
+    /** Returns the end offset of a partition, or 0 if it has no segments. */
     long end(int partition) throws IOException {
         List<Path> segments = segments(Integer.toString(partition));
         // Search backwards for a segment with a batch, because the newest segment may still be empty.
@@ -36,7 +36,8 @@ final class ReplicaFiles {
                 return end;
             }
         }
-        return 0;
+        // All earlier segments may be in the object store. A segment is named after its first offset.
+        return segments.isEmpty() ? 0 : Long.parseLong(segments.get(0).getFileName().toString().replace(".log", ""));
     }
 
     /** Returns a map from the base offset of each batch in the log to a checksum of the whole batch. */

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  * A fault of a cluster, with the steps that inject and repair it.
  *
  * @param victims the nodes that are fully or partly affected
- * @param role a label for the report, such as whether a victim was the leader, the coordinator or both
- * @param duration the time between injection and repair
+ * @param role a label for the report, such as whether a victim was a leader, the coordinator or both
+ * @param duration the minimum time between injection and repair
  */
 public record Fault(FaultKind kind, List<Node> victims, String role, Step inject, Duration duration, Step repair) {
 
@@ -27,13 +27,12 @@ public record Fault(FaultKind kind, List<Node> victims, String role, Step inject
         void run() throws IOException, InterruptedException, StuckException;
     }
 
-    /** Returns a description such as {@code cut of n1 (leader) for 4.2 s}. */
+    /** Returns a description such as {@code cut of n1 (leader)}. */
     public String describe() {
-        return "%s of %s (%s) for %.1f s"
+        return "%s of %s (%s)"
                 .formatted(
                         kind.text(),
                         victims.stream().map(Node::id).collect(Collectors.joining(", ")),
-                        role,
-                        duration.toMillis() / 1000.0);
+                        role);
     }
 }

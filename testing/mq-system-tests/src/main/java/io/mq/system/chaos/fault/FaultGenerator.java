@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /** Chooses the next fault and its victims at random. */
 public final class FaultGenerator {
@@ -35,7 +37,27 @@ public final class FaultGenerator {
     /** How long to wait for a graceful stop, which includes writing a final checkpoint. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The fsync time of a disk that is too slow for a leader. */
+    public static final Duration SLOW_FSYNC = Duration.ofSeconds(2);
+
+    /** An fsync time at which a transaction across shards still commits within the workload's leases of 3 s. */
+    private static final Duration MODERATE_FSYNC = Duration.ofMillis(150);
+
+    /** Longer than the 5 s between two leadership transfers, so that bouncing would show. */
+    private static final Duration ALL_DISKS_SLOW = Duration.ofSeconds(8);
+
+    private static final Duration SKEW = Duration.ofHours(2);
+
+    /** Long enough for several runs of retention. */
+    private static final int SKEW_MILLIS = 2000;
+
+    /** How long a node with a new address may take to become ready, once it has started. */
+    private static final Duration REJOIN_LIMIT = Duration.ofSeconds(60);
+
+    private static final long POLL_MILLIS = 200;
+
     private final Cluster cluster;
+    private final int shards;
     private final Network network;
     private final List<FaultKind> kinds;
     private final Random random;
@@ -46,8 +68,9 @@ public final class FaultGenerator {
      */
     private final List<FaultKind> left = new ArrayList<>();
 
-    public FaultGenerator(Cluster cluster, List<FaultKind> kinds, Random random) {
+    public FaultGenerator(Cluster cluster, int shards, List<FaultKind> kinds, Random random) {
         this.cluster = cluster;
+        this.shards = shards;
         this.network = cluster.network();
         this.kinds = kinds;
         this.random = random;
@@ -61,24 +84,31 @@ public final class FaultGenerator {
         FaultKind kind = left.remove(left.size() - 1);
         Optional<Node> leader = cluster.leader();
         return switch (kind) {
-            case KILL -> kill(kind, any(), leader);
-            case KILL_LEADER -> kill(kind, leader.orElseGet(this::any), leader);
-            case KILL_COORDINATOR -> kill(kind, cluster.coordinator().orElseGet(this::any), leader);
+            case KILL -> kill(kind, any());
+            case KILL_LEADER -> kill(kind, leader.orElseGet(this::any));
+            case KILL_COORDINATOR -> kill(kind, cluster.coordinator().orElseGet(this::any));
             case KILL_ALL -> killAll();
-            case PAUSE -> pause(leaderOrAny(leader), leader);
-            case STOP -> stop(leaderOrAny(leader), leader);
+            case PAUSE -> pause(leaderOrAny(leader));
+            case STOP -> stopAndStart(leaderOrAny(leader));
             case ROLL -> roll();
-            case LOSE_DATA -> loseData(any(), leader);
-            case FULL_DISK -> fullDisk(leaderOrAny(leader), leader);
-            case CUT -> cut(leaderOrAny(leader), leader);
-            case CUT_ONE_WAY -> cutOneWay(leaderOrAny(leader), leader);
-            case CUT_PAIR -> cutPair(leaderOrAny(leader), leader);
-            case SLOW -> slow(leaderOrAny(leader), leader);
+            case LOSE_DATA -> loseData(any());
+            case FULL_DISK -> fullDisk(leaderOrAny(leader));
+            case CUT -> cut(leaderOrAny(leader));
+            case CUT_ONE_WAY -> cutOneWay(leaderOrAny(leader));
+            case CUT_PAIR -> cutPair(leaderOrAny(leader));
+            case SLOW -> slow(leaderOrAny(leader));
+            case HUNG_DISK_LEADER -> hungDisk(kind, leader.orElseGet(this::any));
+            case HUNG_DISK_FOLLOWER -> hungDisk(kind, follower(leader.orElseGet(this::any)));
+            case SLOW_DISK_LEADER -> slowDisk(leader.orElseGet(this::any));
+            case SLOW_DISK_ALL -> slowDisks();
+            case CLOCK_AHEAD -> skew(kind, leader.orElseGet(this::any), SKEW);
+            case CLOCK_BEHIND -> skew(kind, leader.orElseGet(this::any), SKEW.negated());
+            case NEW_ADDRESS -> newAddress(leaderOrAny(leader));
         };
     }
 
-    private Fault kill(FaultKind kind, Node victim, Optional<Node> leader) {
-        return fault(kind, List.of(victim), leader, victim::kill, downMillis(), () -> cluster.start(victim));
+    private Fault kill(FaultKind kind, Node victim) {
+        return fault(kind, List.of(victim), victim::kill, downMillis(), () -> cluster.start(victim));
     }
 
     private Fault killAll() {
@@ -95,13 +125,13 @@ public final class FaultGenerator {
                 });
     }
 
-    private Fault pause(Node victim, Optional<Node> leader) {
-        return fault(FaultKind.PAUSE, List.of(victim), leader, victim::pause, (int) PAUSE.toMillis(), victim::resume);
+    private Fault pause(Node victim) {
+        return fault(FaultKind.PAUSE, List.of(victim), victim::pause, (int) PAUSE.toMillis(), victim::resume);
     }
 
-    private Fault stop(Node victim, Optional<Node> leader) {
+    private Fault stopAndStart(Node victim) {
         return fault(
-                FaultKind.STOP, List.of(victim), leader, () -> stop(victim), downMillis(), () -> cluster.start(victim));
+                FaultKind.STOP, List.of(victim), () -> stop(victim), downMillis(), () -> cluster.start(victim));
     }
 
     private Fault roll() {
@@ -133,11 +163,10 @@ public final class FaultGenerator {
         var unused = victim.stop(STOP_TIMEOUT);
     }
 
-    private Fault loseData(Node victim, Optional<Node> leader) {
+    private Fault loseData(Node victim) {
         return fault(
                 FaultKind.LOSE_DATA,
                 List.of(victim),
-                leader,
                 () -> {
                     victim.kill();
                     victim.loseData();
@@ -147,11 +176,10 @@ public final class FaultGenerator {
     }
 
     /** Fills a node's disk twice, to take the space that the node releases from its reserve. */
-    private Fault fullDisk(Node victim, Optional<Node> leader) {
+    private Fault fullDisk(Node victim) {
         return fault(
                 FaultKind.FULL_DISK,
                 List.of(victim),
-                leader,
                 () -> {
                     victim.disk().fill();
                     Thread.sleep(1_000);
@@ -161,17 +189,16 @@ public final class FaultGenerator {
                 () -> victim.disk().removeFiller());
     }
 
-    private Fault cut(Node victim, Optional<Node> leader) {
+    private Fault cut(Node victim) {
         return fault(
                 FaultKind.CUT,
                 List.of(victim),
-                leader,
                 () -> network.isolate(victim.number()),
                 cutMillis(),
                 network::repair);
     }
 
-    private Fault cutOneWay(Node victim, Optional<Node> leader) {
+    private Fault cutOneWay(Node victim) {
         List<Node> others = others(victim);
         List<Node> unreached = random.nextBoolean() ? others : others.subList(0, 1);
         List<Node> victims = new ArrayList<>(List.of(victim));
@@ -183,7 +210,6 @@ public final class FaultGenerator {
         return fault(
                 FaultKind.CUT_ONE_WAY,
                 victims,
-                leader,
                 () -> {
                     for (Node other : unreached) {
                         network.drop(victim.number(), other.number());
@@ -193,12 +219,11 @@ public final class FaultGenerator {
                 network::repair);
     }
 
-    private Fault cutPair(Node victim, Optional<Node> leader) {
+    private Fault cutPair(Node victim) {
         Node other = others(victim).get(0);
         return fault(
                 FaultKind.CUT_PAIR,
                 List.of(victim, other),
-                leader,
                 () -> {
                     network.drop(victim.number(), other.number());
                     network.drop(other.number(), victim.number());
@@ -207,33 +232,80 @@ public final class FaultGenerator {
                 network::repair);
     }
 
-    private Fault slow(Node victim, Optional<Node> leader) {
+    private Fault slow(Node victim) {
         return fault(
                 FaultKind.SLOW,
                 List.of(victim),
-                leader,
                 () -> network.slow(victim.number()),
                 cutMillis(),
                 network::repair);
     }
 
+    private Fault hungDisk(FaultKind kind, Node victim) {
+        return fault(kind, List.of(victim), victim.shim()::hangFsync, 0, victim.shim()::repair);
+    }
+
+    private Fault slowDisk(Node victim) {
+        return fault(FaultKind.SLOW_DISK_LEADER, List.of(victim), () -> victim.shim().delayFsync(SLOW_FSYNC), (int) SLOW_FSYNC.toMillis(), victim.shim()::repair);
+    }
+
+    private Fault slowDisks() {
+        return new Fault(FaultKind.SLOW_DISK_ALL, cluster.nodes(), "all", () -> delayAllDisks(MODERATE_FSYNC), ALL_DISKS_SLOW, () -> delayAllDisks(Duration.ZERO));
+    }
+
+    private void delayAllDisks(Duration delay) throws IOException {
+        for (Node node : cluster.nodes()) {
+            node.shim().delayFsync(delay);
+        }
+    }
+
+    private Fault skew(FaultKind kind, Node victim, Duration offset) {
+        return fault(kind, List.of(victim), () -> victim.shim().shiftClock(offset), SKEW_MILLIS, victim.shim()::repair);
+    }
+
+    /** The restart is part of the injection, so that progress is checked while the other nodes adopt the address. */
+    private Fault newAddress(Node victim) {
+        return fault(FaultKind.NEW_ADDRESS, List.of(victim), () -> move(victim), 0, () -> {});
+    }
+
+    private void move(Node victim) throws IOException, InterruptedException, StuckException {
+        stop(victim);
+        cluster.changeClusterAddress(victim);
+        cluster.start(victim);
+        long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
+        while (victim.isAlive() && !victim.isLive() && System.nanoTime() - end < 0) {
+            Thread.sleep(POLL_MILLIS);
+        }
+        cluster.awaitReady(REJOIN_LIMIT);
+    }
+
     private Fault fault(
             FaultKind kind,
             List<Node> victims,
-            Optional<Node> leader,
             Fault.Step inject,
             int durationMillis,
             Fault.Step repair) {
-        return new Fault(kind, victims, role(victims, leader), inject, Duration.ofMillis(durationMillis), repair);
+        return new Fault(kind, victims, role(victims), inject, Duration.ofMillis(durationMillis), repair);
     }
 
-    private String role(List<Node> victims, Optional<Node> leader) {
-        boolean leads = leader.filter(victims::contains).isPresent();
+    private String role(List<Node> victims) {
+        boolean leads = !Collections.disjoint(leaders(), victims);
         boolean coordinates = cluster.coordinator().filter(victims::contains).isPresent();
         if (leads) {
             return coordinates ? "both" : "leader";
         }
         return coordinates ? "coordinator" : "follower";
+    }
+
+    /** Returns each node once for every shard that it leads. */
+    private List<Node> leaders() {
+        return IntStream.range(0, shards).mapToObj(cluster::leader).flatMap(Optional::stream).toList();
+    }
+
+    /** Returns the node that leads the fewest shards, apart from the given one. */
+    private Node follower(Node leader) {
+        List<Node> leaders = leaders();
+        return Collections.min(others(leader), Comparator.comparingInt(node -> Collections.frequency(leaders, node)));
     }
 
     private Node any() {

@@ -1,6 +1,8 @@
 package io.mq.system.chaos.workload;
 
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Counts and prints the violations that the checks find. Thread-safe. */
 public final class Findings {
@@ -8,6 +10,7 @@ public final class Findings {
     private static final int DETAILS_MAX = 20;
 
     private final PrintStream details;
+    private final List<String> outages = new ArrayList<>();
 
     private long lost;
     private long unchecked;
@@ -47,6 +50,16 @@ public final class Findings {
         show("DIVERGENT", what);
     }
 
+    /** Reports that the cluster did not serve its clients as required while a fault lasted. */
+    public synchronized void outage(String what) {
+        outages.add(what);
+        details.println("OUTAGE: " + what);
+    }
+
+    public synchronized List<String> outages() {
+        return List.copyOf(outages);
+    }
+
     /** Prints a violation without counting it. Only the first {@code DETAILS_MAX} violations are printed. */
     public synchronized void show(String kind, String what) {
         if (shown++ < DETAILS_MAX) {
@@ -71,6 +84,6 @@ public final class Findings {
     }
 
     public synchronized boolean isEmpty() {
-        return lost == 0 && reordered == 0 && divergent == 0;
+        return lost == 0 && reordered == 0 && divergent == 0 && outages.isEmpty();
     }
 }
