@@ -1,5 +1,9 @@
 package io.mq.client;
 
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
+import io.mq.proto.TransactResponse;
+import io.mq.proto.TransactRequest;
+import io.grpc.stub.StreamObserver;
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -120,6 +124,34 @@ class RouteTest {
     }
 
     @Test
+ void commitAtAFrozenLeaderIsRepeatedAtTheNewOneBeforeItsDeadline() {
+ var silent = new MessageQueueServiceImplBase() {
+ @Override
+ public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {}
+ };
+ var committing = new MessageQueueServiceImplBase() {
+ @Override
+ public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
+ answer.onNext(TransactResponse.getDefaultInstance());
+ answer.onCompleted();
+ }
+ };
+ firstLeaderService.setLeader("");
+ try (FakeServer frozen = FakeServer.start(silent.bindService(), firstLeaderService.bindService());
+ FakeServer next = FakeServer.start(committing.bindService());
+ MqClient patient = MqClient.forAddresses(List.of(frozen.address())).deadline(Duration.ofHours(1)).build()) {
+ Transaction transaction = patient.transaction();
+ transaction.send(TOPIC, Message.of("m"));
+ CompletableFuture<Void> commit = CompletableFuture.runAsync(transaction::commit);
+ await().until(() -> frozen.calls("Transact") == 1);
+
+ firstLeaderService.setLeader(next.address());
+
+ assertThat(commit).succeedsWithin(Duration.ofSeconds(30));
+ }
+ }
+
+ @Test
     void producerSwitchesFromUnresponsiveLeaderToNewLeader() {
         firstLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC)) {

@@ -59,10 +59,7 @@ public final class TransactionWorkload extends ReadBackWorkload {
     private List<Long> ends = List.of();
     private boolean isDrained;
 
-    /**
-     * Reports the gaps between the movers' local transactions. The end of the chain would add up the delays of all
-     * stages. The movers have their own connections.
-     */
+    /** Reports the gaps between the commits at the end of the chain. The movers have their own connections. */
     private record Watcher(GapClock gaps) implements Probe {
         @Override
         public void use(Connection connection) {
@@ -241,7 +238,7 @@ public final class TransactionWorkload extends ReadBackWorkload {
 
     @Override
     public Probe watcher() {
-        return new Watcher(localCommits);
+        return new Watcher(xaCommits);
     }
 
     @Override
