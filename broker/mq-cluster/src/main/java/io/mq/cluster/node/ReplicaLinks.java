@@ -4,6 +4,7 @@ import io.mq.cluster.ratis.ProposalRoute;
 import io.mq.cluster.ratis.ShardEvents;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.core.command.LogPosition;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.RaftLog.Replica;
 import java.io.IOException;
 import java.util.Optional;
@@ -47,6 +48,11 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
     @Override
     public boolean maySeparatePayloads() {
         return components.get().data().mayUsePayloadFiles();
+    }
+
+    @Override
+    public CatchUpLimits catchUpLimits(long usableBytes) {
+        return components.get().data().catchUpLimits(usableBytes);
     }
 
     @Override

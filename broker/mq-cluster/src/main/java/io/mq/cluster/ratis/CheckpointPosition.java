@@ -93,6 +93,11 @@ final class CheckpointPosition implements StateMachineStorage {
         return index;
     }
 
+    /** Returns the last entry that may be purged and that Ratis already considers part of a snapshot. */
+    synchronized long purgeableIndex() {
+        return Math.min(reported.getIndex(), Math.min(durable.getIndex(), purgeIndexMax));
+    }
+
     static SnapshotInfo snapshot(TermIndex position) {
         return new Snapshot(position);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * Decides how far a leader may purge its Raft log after a checkpoint. The leader keeps the entries that followers still
  * need to catch up. Otherwise, under heavy publishing, a lagging follower would have to fetch one snapshot after
- * another. No entries are kept for a follower that makes no progress.
+ * another. {@link AbsentReplicas} decides for a follower that makes no progress.
  *
  * <p>Thread-safe.
  */

@@ -1,8 +1,10 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratis.AbsentReplicas.LogSize;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.Failures;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog;
 import java.io.File;
@@ -12,13 +14,18 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.LifeCycle;
 
 /** One shard's Raft log, implemented by a division (Raft group member) of the node's Ratis server. */
 final class RatisLog implements RaftLog {
@@ -44,6 +51,7 @@ final class RatisLog implements RaftLog {
     private final SentProposals sent;
     private final AtomicLong calls = new AtomicLong();
     private final LogRetention retention = new LogRetention();
+    private final AbsentReplicas absent;
 
     /**
      * When a proposal first found the shard without a leader, or 0 while there is a leader. Confined to the proposing
@@ -70,6 +78,7 @@ final class RatisLog implements RaftLog {
         this.self = sent.self();
         this.sent = sent;
         this.route = route;
+        this.absent = new AbsentReplicas(shard, System::nanoTime);
     }
 
     ReplicaStateMachine stateMachine() {
@@ -180,9 +189,14 @@ final class RatisLog implements RaftLog {
             Division division = server.getDivision(node.group(shard));
             File current = division.getRaftStorage().getStorageDir().getCurrentDir();
             EntryContents contents = stateMachine.contents();
-            checkpoint.retainAfter(retention.release(
-                    through.index(), ShardReplica.matchIndexes(division), bytesIn(current) + contents.bytes()));
+            long first = division.getRaftLog().getStartIndex();
             long last = division.getRaftLog().getNextIndex() - 1;
+            LogSize size = new LogSize(first < 0 ? 0 : last - first + 1, bytesIn(current), contents.bytes());
+            CatchUpLimits limits = stateMachine.events().catchUpLimits(current.getUsableSpace());
+            checkpoint.retainAfter(Math.min(
+                    retention.release(through.index(), ShardReplica.matchIndexes(division), size.bytes()),
+                    absent.release(through.index(), commitIndexes(division), size, limits)));
+            purgeKeptBeforeOpening(division, checkpoint.purgeableIndex());
             // Ratis rejects this request while the log is opening or closing, or a snapshot is being installed. A
             // rejection can be ignored, because the next checkpoint sends the request again.
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
@@ -191,6 +205,31 @@ final class RatisLog implements RaftLog {
         } catch (IOException | IllegalStateException e) {
             LOG.log(Level.DEBUG, "The Raft log is not open", e);
         }
+    }
+
+    /**
+     * Purges entries up to the checkpoint from which Ratis opened the log. Ratis itself purges only after a newer
+     * snapshot, which an idle follower never takes.
+     */
+    private static void purgeKeptBeforeOpening(Division division, long index) {
+        if (division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
+            var unused = division.getRaftLog()
+                    .purge(Math.min(index, division.getInfo().getLastAppliedIndex()));
+        }
+    }
+
+    /** Returns the other replicas' commit indexes, which a leader sends with every append, or -1 where unknown. */
+    private static Map<String, Long> commitIndexes(Division division) {
+        Map<String, Long> indexes = new HashMap<>();
+        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+            division.getRaftConf()
+                    .getAllPeers(role)
+                    .forEach(peer -> indexes.put(peer.getId().toString(), -1L));
+        }
+        division.getCommitInfos()
+                .forEach(info -> indexes.put(info.getServer().getId().toStringUtf8(), info.getCommitIndex()));
+        indexes.remove(division.getId().toString());
+        return indexes;
     }
 
     /** Returns the total size of the Ratis files. A file that is deleted concurrently counts as 0. */

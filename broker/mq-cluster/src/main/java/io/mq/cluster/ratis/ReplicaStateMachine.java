@@ -286,6 +286,10 @@ final class ReplicaStateMachine extends BaseStateMachine
         context.replica.fail(cause);
     }
 
+    ShardEvents events() {
+        return context.events;
+    }
+
     EntryContents contents() {
         return context.contents;
     }

@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.core.command.LogPosition;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.RaftLog.Replica;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +25,11 @@ public interface ShardEvents {
     /** Returns whether the payloads of new entries may be written to a {@link PayloadLog}. */
     default boolean maySeparatePayloads() {
         return true;
+    }
+
+    /** Returns how large the log may grow for absent replicas, given the disk's free space. */
+    default CatchUpLimits catchUpLimits(long usableBytes) {
+        return CatchUpLimits.NONE;
     }
 
     /** Called when the leader, this replica's role or the set of replicas has changed. */

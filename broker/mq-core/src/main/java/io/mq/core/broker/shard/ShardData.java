@@ -11,6 +11,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.RaftLog;
@@ -46,6 +47,7 @@ public final class ShardData implements Closeable {
 
     private static final Logger LOG = System.getLogger(ShardData.class.getName());
 
+    private final ShardDataConfig config;
     private final ShardState state;
     private final Journal journal;
     private final Checkpointer checkpointer;
@@ -71,6 +73,7 @@ public final class ShardData implements Closeable {
             Keyring keyring) {}
 
     private ShardData(
+            ShardDataConfig config,
             ShardState state,
             Journal journal,
             Checkpointer checkpointer,
@@ -78,6 +81,7 @@ public final class ShardData implements Closeable {
             LogStorage storage,
             RecoverySummary recovery,
             Keyring keyring) {
+        this.config = config;
         this.state = state;
         this.journal = journal;
         this.checkpointer = checkpointer;
@@ -105,7 +109,7 @@ public final class ShardData implements Closeable {
         LogStorage storage = LogStorage.on(platform.disk(), config.openFilesMax(), config.tailBytesMax());
         try {
             try {
-                return recover(platform, directory, store, storage, journals, memory, listenerOf);
+                return recover(config, platform, directory, store, storage, journals, memory, listenerOf);
             } catch (IOException | RuntimeException e) {
                 storage.files().close();
                 throw e;
@@ -123,6 +127,7 @@ public final class ShardData implements Closeable {
     }
 
     private static ShardData recover(
+            ShardDataConfig config,
             Platform platform,
             ShardDirectory directory,
             CheckpointStore store,
@@ -166,7 +171,7 @@ public final class ShardData implements Closeable {
         }
         RecoverySummary recovery = new RecoverySummary(
                 replay.commands(), replay.bytes(), platform.nanoClock().getAsLong() - startNanos);
-        return new ShardData(state, journal, checkpointer, store, storage, recovery, platform.keyring());
+        return new ShardData(config, state, journal, checkpointer, store, storage, recovery, platform.keyring());
     }
 
     private static StartupException diskFull(ShardDirectory directory, Throwable cause) {
@@ -228,6 +233,16 @@ public final class ShardData implements Closeable {
         boolean isEncryptionPending =
                 keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
         return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionPending;
+    }
+
+    /** Returns the free disk space below which publishing is refused. */
+    public long freeBytesMin() {
+        return config.journal().freeBytesMin();
+    }
+
+    /** Returns how large the Raft log may grow for absent replicas, given the disk's free space. */
+    public CatchUpLimits catchUpLimits(long usableBytes) {
+        return config.catchUp().perShard(config.shards(), usableBytes - freeBytesMin());
     }
 
     /** Takes a checkpoint. Returns false if the disk is full. */

@@ -1,13 +1,20 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.StorageSettings;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.memory.MemoryLimits;
 import io.mq.core.memory.Share;
 
-/** The size limits for a shard's journal, open files and tail cache. */
-public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
+/**
+ * The size limits for a shard's journal, open files and tail cache.
+ *
+ * @param catchUp the limits that the Raft logs of all {@code shards} share
+ */
+public record ShardDataConfig(
+        JournalConfig journal, int openFilesMax, long tailBytesMax, CatchUpLimits catchUp, int shards) {
 
     /**
      * The maximum number of bytes that the journal writes with one fsync (a group commit). A larger write would not
@@ -27,9 +34,14 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
      */
     private static final int OPEN_FILES_MIN = 8;
 
+    /** Creates the limits of a single shard that keeps no entries for absent replicas. */
+    public ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
+        this(journal, openFilesMax, tailBytesMax, CatchUpLimits.NONE, 1);
+    }
+
     /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
-    public ShardDataConfig perShard(int shards) {
-        return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / shards), tailBytesMax / shards);
+    public ShardDataConfig perShard(int count) {
+        return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / count), tailBytesMax / count, catchUp, count);
     }
 
     public static ShardDataConfig from(Configuration configuration, MemoryLimits memory) {
@@ -44,6 +56,8 @@ public record ShardDataConfig(JournalConfig journal, int openFilesMax, long tail
                         PLACED_BYTES_MIN,
                         configuration.get(StorageSettings.FREE_BYTES_MIN)),
                 configuration.get(StorageSettings.OPEN_FILES_MAX),
-                memory.of(Share.TAIL_CACHE));
+                memory.of(Share.TAIL_CACHE),
+                CatchUpLimits.ofNode(configuration.get(ClusterSettings.CATCH_UP_BYTES_MAX), memory.heapBytes()),
+                1);
     }
 }
