@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.checkpoint.IncomingRaftSnapshot;
+import io.mq.core.checkpoint.IncomingRaftSnapshot.Sender;
 import io.mq.core.checkpoint.SnapshotPiece;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CorruptFileException;
@@ -40,6 +41,9 @@ final class RaftSnapshotFetcher {
 
     private static final int ATTEMPTS = 3;
 
+    /** The disk space that a fetch leaves for checkpoints and the other shards' Raft logs. */
+    private static final long SPARED_BYTES = 64 << 20;
+
     /**
      * How long to wait before reporting that a fetch has failed. The leader reacts to a failure by immediately
      * requesting another fetch, so without this pause the fetches from an unreachable node would repeat in a tight
@@ -67,6 +71,9 @@ final class RaftSnapshotFetcher {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile Optional<Failure> lastFailure = Optional.empty();
 
+    /** When the rate limit allows the next read. Confined to the fetching thread. */
+    private long nextReadNanos;
+
     /** @param peers supplies the connection to the other nodes; not called before the first fetch */
     RaftSnapshotFetcher(
             Supplier<Peers> peers,
@@ -81,6 +88,7 @@ final class RaftSnapshotFetcher {
         this.data = data;
         this.bytesPerSecond = bytesPerSecond;
         this.nanoClock = nanoClock;
+        this.nextReadNanos = nanoClock.getAsLong();
     }
 
     /**
@@ -129,8 +137,6 @@ final class RaftSnapshotFetcher {
     private LogPosition fetchNow(String nodeId, Replica replica) throws IOException {
         RaftSnapshotOffer offer =
                 RaftSnapshotOffer.decode(ask(nodeId, new NodeRequest.OpenSnapshot(shard), OPEN_TIMEOUT));
-        long bytes = offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum();
-        LOG.log(Level.INFO, "Fetching a snapshot of {0} bytes from node {1}", bytes, nodeId);
         boolean hasFailed = true;
         try {
             LogPosition position = install(nodeId, offer, replica);
@@ -147,10 +153,8 @@ final class RaftSnapshotFetcher {
     private LogPosition install(String nodeId, RaftSnapshotOffer offer, Replica replica) throws IOException {
         for (int attempt = 1; ; attempt++) {
             IncomingRaftSnapshot snapshot = IncomingRaftSnapshot.begin(directory, offer.pieces(), offer.damaged());
-            for (int piece = 0; piece < offer.pieces().size(); piece++) {
-                fetch(nodeId, offer, piece, snapshot);
-            }
             try {
+                fetchMissing(nodeId, offer, snapshot);
                 return data.install(snapshot, replica);
             } catch (CorruptFileException e) {
                 if (attempt == ATTEMPTS) {
@@ -164,28 +168,57 @@ final class RaftSnapshotFetcher {
         }
     }
 
-    private void fetch(String nodeId, RaftSnapshotOffer offer, int piece, IncomingRaftSnapshot snapshot)
+    private void fetchMissing(String nodeId, RaftSnapshotOffer offer, IncomingRaftSnapshot snapshot)
             throws IOException {
-        long bytes = offer.pieces().get(piece).bytes();
-        for (long at = snapshot.receivedBytes(piece); at < bytes; ) {
-            long startNanos = nanoClock.getAsLong();
-            byte[] read = ask(
-                    nodeId,
-                    new NodeRequest.ReadSnapshot(shard, offer.snapshot(), piece, at, REQUEST_BYTES),
-                    READ_TIMEOUT);
-            if (read.length == 0) {
-                throw new IOException("node %s sent no data for %s"
-                        .formatted(nodeId, offer.pieces().get(piece).name()));
+        Sender sender = (piece, offset, bytesMax) ->
+                read(nodeId, new NodeRequest.ReadSnapshot(shard, offer.snapshot(), piece, offset, bytesMax));
+        fetchPiece(sender, 0, snapshot);
+        snapshot.reuse(data.state(), sender);
+        long missingBytes = snapshot.missingBytes();
+        LOG.log(
+                Level.INFO,
+                "Fetching a snapshot of {0} bytes from node {1}; this node already has another {2} bytes of shard {3}",
+                missingBytes,
+                nodeId,
+                offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum() - missingBytes,
+                shard);
+        if (usableBytes() - missingBytes < data.freeBytesMin()) {
+            LOG.log(Level.INFO, "Making room for the snapshot by erasing messages that shard {0} has deleted", shard);
+            data.checkpointer().eraseDeletedBefore(snapshot, data.journal());
+        }
+        for (int piece = 1; piece < offer.pieces().size(); piece++) {
+            fetchPiece(sender, piece, snapshot);
+        }
+    }
+
+    private void fetchPiece(Sender sender, int piece, IncomingRaftSnapshot snapshot) throws IOException {
+        SnapshotPiece offered = snapshot.pieces().get(piece);
+        for (long at = snapshot.receivedBytes(piece); at < offered.bytes(); ) {
+            // The state image is exempt, because it shows which messages can be erased.
+            if (piece > 0 && usableBytes() < Math.min(SPARED_BYTES, data.freeBytesMin() / 2)) {
+                throw new IOException("the disk has no room for the remaining %d bytes; free space or enlarge the disk"
+                        .formatted(snapshot.missingBytes()));
             }
-            snapshot.append(piece, ByteBuffer.wrap(read));
-            at += read.length;
-            bytesReceived.addAndGet(read.length);
-            long dueNanos = startNanos + TimeUnit.SECONDS.toNanos(1) * read.length / bytesPerSecond;
-            LockSupport.parkNanos(dueNanos - nanoClock.getAsLong());
+            ByteBuffer read = sender.read(piece, at, REQUEST_BYTES);
+            if (!read.hasRemaining()) {
+                throw new IOException("no data was sent for " + offered.name());
+            }
+            at += read.remaining();
+            snapshot.append(piece, read);
         }
-        if (bytes == 0) {
-            snapshot.append(piece, ByteBuffer.allocate(0));
-        }
+    }
+
+    private ByteBuffer read(String nodeId, NodeRequest.ReadSnapshot request) throws IOException {
+        LockSupport.parkNanos(nextReadNanos - nanoClock.getAsLong());
+        long startNanos = nanoClock.getAsLong();
+        byte[] read = ask(nodeId, request, READ_TIMEOUT);
+        bytesReceived.addAndGet(read.length);
+        nextReadNanos = startNanos + TimeUnit.SECONDS.toNanos(1) * read.length / bytesPerSecond;
+        return ByteBuffer.wrap(read);
+    }
+
+    private long usableBytes() throws IOException {
+        return directory.disk().usableBytes(directory.root());
     }
 
     // --- counters since startup, readable from any thread ---

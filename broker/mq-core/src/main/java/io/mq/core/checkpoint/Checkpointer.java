@@ -3,17 +3,26 @@ package io.mq.core.checkpoint;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
+import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentErasure;
+import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
-import java.util.HashMap;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,11 +54,17 @@ public final class Checkpointer {
      */
     private long savedIndex = -1;
 
-    /** The snapshots that other nodes are fetching, by number. Guarded by {@code this}. */
-    private final Map<Long, OutgoingSnapshot> transfers = new HashMap<>();
+    /** The position of the last saved checkpoint. Guarded by {@code this}. */
+    private LogPosition saved = LogPosition.START;
 
-    /** The snapshots that are being uploaded as a backup, by number. Guarded by {@code this}. */
-    private final Map<Long, OutgoingSnapshot> backups = new HashMap<>();
+    /**
+     * The snapshots that other nodes are fetching, by number. Adding needs the lock on {@code this}. Removing does not,
+     * so closing a snapshot never waits for a checkpoint's fsync.
+     */
+    private final Map<Long, OutgoingSnapshot> transfers = new ConcurrentHashMap<>();
+
+    /** The snapshots that are being uploaded as a backup, by number. Locked like {@link #transfers}. */
+    private final Map<Long, OutgoingSnapshot> backups = new ConcurrentHashMap<>();
 
     /** Changes that {@link #pinAt} has collected, or null. Accessed only while no command is being applied. */
     private CollectedChanges changesAtCut;
@@ -106,8 +121,23 @@ public final class Checkpointer {
             if (!isSaved) {
                 // This checkpoint may be the one that frees space, so the next attempt must not wait for the interval.
                 requestCheckpoint();
+                if (journal.isHealthy()) {
+                    // The entries that a Raft log keeps for absent replicas may occupy the missing space.
+                    release(journal);
+                }
             }
         }
+    }
+
+    /**
+     * A node that fetches a snapshot also needs the entries after that snapshot. A backup does not, so a slow object
+     * store never makes the journal grow.
+     */
+    private void release(Journal journal) {
+        journal.release(transfers.values().stream()
+                .map(OutgoingSnapshot::position)
+                .min(Comparator.comparingLong(LogPosition::index))
+                .orElse(saved));
     }
 
     private boolean tryCheckpoint(Journal journal, Executor fsyncs) throws IOException {
@@ -131,11 +161,7 @@ public final class Checkpointer {
         }
         save(delta);
         coveredBytes.set(taken.get().journalBytes);
-        if (transfers.isEmpty()) {
-            // A node that fetches a snapshot also needs the entries after that snapshot. A backup does not, so a slow
-            // object store never makes the journal grow.
-            journal.release(delta.applied());
-        }
+        release(journal);
         if (taken.get().backup.isEmpty()) {
             return true;
         }
@@ -204,7 +230,7 @@ public final class Checkpointer {
         }
     }
 
-    private synchronized void snapshotClosed(long number) {
+    private void snapshotClosed(long number) {
         transfers.remove(number);
         backups.remove(number);
         // Request a checkpoint, which deletes the files that were retained for the snapshot.
@@ -238,11 +264,45 @@ public final class Checkpointer {
         }
         unsaved = null;
         obsoleteFiles.clear();
-        savedIndex = image.applied().index();
+        saved = image.applied();
+        savedIndex = saved.index();
         directory.lastCheckpoint().advanceTo(savedIndex);
         coveredBytes.set(journal.bytesWritten());
         completedNanos = nanoClock.getAsLong();
         return installed;
+    }
+
+    /**
+     * Frees the space of the messages that were deleted before an incoming snapshot was taken. The shard can still be
+     * opened afterwards, but those messages count as damaged until it has caught up.
+     */
+    public synchronized void eraseDeletedBefore(IncomingRaftSnapshot snapshot, Journal journal) throws IOException {
+        StateImage image = snapshot.image();
+        try {
+            if (journal.view(applied -> applied.index() < image.applied().index() && eraseDeleted(snapshot, image))
+                    .join()) {
+                backups.values().forEach(OutgoingSnapshot::markReplaced);
+            }
+        } catch (CompletionException e) {
+            throw new IOException("could not free the space of deleted messages: " + e.getMessage(), e.getCause());
+        }
+    }
+
+    /** Returns whether anything was erased. Runs while no command is being applied. */
+    private boolean eraseDeleted(IncomingRaftSnapshot snapshot, StateImage image) {
+        boolean isErased = false;
+        for (PartitionId id : state.catalog().topics().stream().flatMap(Topic::logs).toList()) {
+            long start = image.rows(Catalog.TOPICS).containsKey(id.topicId())
+                    ? image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW).start()
+                    : Long.MAX_VALUE;
+            Optional<SegmentLog> log = state.logs().find(id);
+            try {
+                isErased |= log.isPresent() && SegmentErasure.eraseBefore(log.get(), start, snapshot::reuses);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return isErased;
     }
 
     /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */
@@ -286,7 +346,8 @@ public final class Checkpointer {
             store.save(delta);
         }
         unsaved = null;
-        savedIndex = delta.applied().index();
+        saved = delta.applied();
+        savedIndex = saved.index();
         obsoleteFiles.add(delta.files());
         try {
             directory.lastCheckpoint().advanceTo(savedIndex);

@@ -4,6 +4,7 @@ import io.mq.core.file.CheckedFile;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.state.ShardState;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Receives a snapshot from another node into a staging directory, and then installs it in place of the shard's data.
  * The files from an interrupted transfer are kept. All replicas have identical segments, so the next attempt can resume
- * from any sender.
+ * from any sender. The segments that this node already has are {@linkplain #reuse reused}.
  *
  * <h2>Durability</h2>
  *
@@ -56,6 +58,19 @@ public final class IncomingRaftSnapshot {
 
     /** The names of this node's segments that the installation keeps. Set by {@link #check}. */
     private List<String> kept = List.of();
+
+    /** The local files that stand in for pieces, by piece name. */
+    private final Map<String, ReusedSegment> reused = new HashMap<>();
+
+    /** The pieces that this node reads from the object store instead. */
+    private final Set<SnapshotPiece> evicted = new HashSet<>();
+
+    /** The node that offers the snapshot. */
+    @FunctionalInterface
+    public interface Sender {
+        /** Reads from a piece. Returns fewer than {@code bytesMax} bytes only at its end. */
+        ByteBuffer read(int piece, long offset, int bytesMax) throws IOException;
+    }
 
     private IncomingRaftSnapshot(ShardDirectory directory, List<SnapshotPiece> pieces, Set<String> damaged) {
         this.damaged = damaged;
@@ -121,6 +136,43 @@ public final class IncomingRaftSnapshot {
         }
     }
 
+    /**
+     * Counts what this node already has as received. Call this once the state image, which is piece 0, has arrived.
+     *
+     * @param state this node's state
+     */
+    public void reuse(ShardState state, Sender sender) throws IOException {
+        if (directory.diverged().read() > 0) {
+            return;
+        }
+        StateImage image = image();
+        for (int i = 0; i < pieces.size(); i++) {
+            SnapshotPiece piece = pieces.get(i);
+            if (piece.isImage() || damaged.contains(piece.name()) || disk.exists(file(piece))) {
+                continue;
+            }
+            Path own = directory.topics().resolve(piece.name());
+            if (!disk.exists(own) && LocalCopies.isEvicted(state, image, piece)) {
+                evicted.add(piece);
+            } else {
+                ReusedSegment.find(disk, own, pieces, i, sender).ifPresent(found -> reused.put(piece.name(), found));
+            }
+        }
+    }
+
+    boolean reuses(Path segment) {
+        return reused.containsKey(SegmentName.pieceOf(segment));
+    }
+
+    /** Returns how many bytes have yet to be fetched. */
+    public long missingBytes() throws IOException {
+        long bytes = 0;
+        for (SnapshotPiece piece : pieces) {
+            bytes += piece.bytes() - receivedBytes(piece);
+        }
+        return bytes;
+    }
+
     /** Returns the partition directories under a directory of topics. */
     private static List<Path> partitions(Disk disk, Path segments) throws IOException {
         List<Path> partitions = new ArrayList<>();
@@ -144,12 +196,27 @@ public final class IncomingRaftSnapshot {
 
     /** Returns how many bytes of a piece (one file of the snapshot) have been received so far. */
     public long receivedBytes(int piece) throws IOException {
-        Path file = file(pieces.get(piece));
+        return receivedBytes(pieces.get(piece));
+    }
+
+    private long receivedBytes(SnapshotPiece piece) throws IOException {
+        if (evicted.contains(piece)) {
+            return piece.bytes();
+        }
+        if (reused.containsKey(piece.name())) {
+            return reused.get(piece.name()).bytes();
+        }
+        Path file = file(piece);
         return disk.exists(file) ? disk.size(file) : 0;
     }
 
     /** Appends received bytes to a piece (one file of the snapshot). */
     public void append(int piece, ByteBuffer bytes) throws IOException {
+        ReusedSegment own = reused.get(pieces.get(piece).name());
+        if (own != null) {
+            own.append(bytes);
+            return;
+        }
         Path path = file(pieces.get(piece));
         disk.createDirectories(path.getParent());
         try (DiskFile file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
@@ -164,13 +231,23 @@ public final class IncomingRaftSnapshot {
      * Verifies and fsyncs all pieces (files) of the snapshot. Also fsyncs the local segments that the installation keeps.
      *
      * @return the state contained in the snapshot
-     * @throws CorruptFileException if a piece is corrupt; corrupt segments are deleted so that they are fetched again
+     * @throws CorruptFileException if a piece is corrupt; the next attempt fetches such a segment as a whole
      */
     StateImage check() throws IOException {
         CorruptFileException damage = null;
         Map<Path, Long> ends = new LinkedHashMap<>();
-        for (SnapshotPiece piece : pieces) {
+        List<SnapshotPiece> needed =
+                pieces.stream().filter(piece -> !evicted.contains(piece)).toList();
+        for (SnapshotPiece piece : needed) {
+            if (receivedBytes(piece) != piece.bytes()) {
+                throw new IOException("%d of %d bytes of %s have arrived"
+                        .formatted(receivedBytes(piece), piece.bytes(), piece.name()));
+            }
             try {
+                if (reused.containsKey(piece.name())) {
+                    ends.put(file(piece), reused.get(piece.name()).verify());
+                    continue;
+                }
                 force(piece);
                 if (damaged.contains(piece.name())) {
                     ends.put(file(piece), RaftSnapshotCoverage.UNKNOWN_END);
@@ -178,33 +255,53 @@ public final class IncomingRaftSnapshot {
                     ends.put(file(piece), SegmentFile.verify(disk, file(piece)));
                 }
             } catch (CorruptFileException e) {
-                disk.delete(file(piece));
+                reject(file(piece));
                 damage = e;
             }
         }
         if (damage != null) {
             throw damage;
         }
-        StateImage image = image(disk, root);
+        StateImage image = image();
         RaftSnapshotCoverage coverage = new RaftSnapshotCoverage(image);
         ends.forEach(coverage::add);
         try {
             coverage.requireComplete();
         } catch (CorruptFileException e) {
-            disk.delete(e.file());
+            reject(e.file());
             throw e;
         }
-        kept = LocalCopies.forceTiered(directory, image, pieces);
+        kept = new ArrayList<>(LocalCopies.forceTiered(directory, image, needed));
+        kept.addAll(reused.keySet());
+        forceDirectoriesOfKept();
         return image;
+    }
+
+    private void forceDirectoriesOfKept() throws IOException {
+        for (String partition : kept.stream()
+                .map(name -> name.substring(0, name.lastIndexOf('/')))
+                .distinct()
+                .toList()) {
+            // The directory entries of segments that no checkpoint covers may not be durable yet.
+            Path own = directory.topics().resolve(partition);
+            disk.forceDirectory(own.getParent());
+            disk.forceDirectory(own);
+            // A deleted staged file that reappeared after a power failure would be installed instead of the kept one.
+            disk.createDirectories(segments().resolve(partition));
+            disk.forceDirectory(segments().resolve(partition));
+        }
+    }
+
+    /** Leaves an empty staged file, which keeps the next attempt from reusing the local segment. */
+    private void reject(Path staged) throws IOException {
+        disk.createDirectories(staged.getParent());
+        disk.delete(staged);
+        disk.create(staged).close();
     }
 
     private void force(SnapshotPiece piece) throws IOException {
         Path path = file(piece);
         try (DiskFile file = disk.open(path)) {
-            if (file.size() != piece.bytes()) {
-                throw new IOException(
-                        "%d of %d bytes of %s have arrived".formatted(file.size(), piece.bytes(), piece.name()));
-            }
             file.force();
         }
         disk.forceDirectory(path.getParent());
@@ -224,6 +321,10 @@ public final class IncomingRaftSnapshot {
     /** Deletes the received files without installing them. */
     void discard() throws IOException {
         disk.deleteTree(root);
+    }
+
+    StateImage image() throws IOException {
+        return image(disk, root);
     }
 
     private static StateImage image(Disk disk, Path root) throws IOException {

@@ -5,6 +5,7 @@ import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
+import io.mq.core.state.ShardState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
@@ -56,6 +57,18 @@ final class LocalCopies {
 
     private static boolean overlaps(List<DamagedOffsets> ranges, long from, long toExclusive) {
         return ranges.stream().anyMatch(range -> from < range.toExclusive() && range.from() < toExclusive);
+    }
+
+    /** Returns whether a piece is a tiered segment that this node has evicted, and so need not fetch. */
+    static boolean isEvicted(ShardState state, StateImage image, SnapshotPiece piece) {
+        return SegmentName.parse(Path.of(piece.name()), state.catalog()::find)
+                .flatMap(name -> state.logs().find(name.log()).flatMap(log -> log.tier()
+                        .findEvicted(name.baseOffset())
+                        .filter(row -> row.baseOffset() == name.baseOffset()
+                                && !log.tier().isLost(row))))
+                .filter(row ->
+                        !row.isSkipped() && row.equals(image.rows(Logs.TIERED).get(row.place())))
+                .isPresent();
     }
 
     /**

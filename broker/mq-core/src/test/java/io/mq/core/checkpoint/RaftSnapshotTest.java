@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.RaftJournalSource;
 import io.mq.core.broker.shard.ShardDataFixture;
+import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
@@ -18,6 +20,7 @@ import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.encryption.XaesGcm;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
@@ -30,17 +33,23 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.queue.DelayIndex;
+import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.LogTier;
+import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,12 +69,18 @@ class RaftSnapshotTest {
     private Topic topic;
 
     private static final class Node {
-        private final SimulatedDisk disk = new SimulatedDisk();
+        private final SimulatedDisk disk;
         private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         private final ShardDataFixture fixture;
         private SimulatedRaftLog.Member member;
 
-        Node(SimulatedRaftLog log) {
+        Node(SimulatedRaftLog log) throws IOException {
+            this(log, new SimulatedDisk(), StateImage.EMPTY);
+        }
+
+        Node(SimulatedRaftLog log, SimulatedDisk disk, StateImage saved) throws IOException {
+            this.disk = disk;
+            store.replace(saved);
             fixture = ShardDataFixture.open(
                     disk,
                     store,
@@ -393,6 +408,200 @@ class RaftSnapshotTest {
                 assertThat(disk.content(copy)).isEqualTo(receiver.disk.content(copy));
             }
         }
+    }
+
+    /** Brings the receiver up to date, and returns the size of the messages that it then misses. */
+    private long miss(int messages) throws IOException {
+        receiver.member.deliver(Integer.MAX_VALUE);
+        receiver.fixture.data().checkpoint();
+        long before = sender.fixture.log(topic.partition(0)).sizeInBytes();
+        publish("missed", messages);
+        sender.fixture.data().checkpoint();
+        return sender.fixture.log(topic.partition(0)).sizeInBytes() - before;
+    }
+
+    /** Installs a snapshot as a node that is short of space does, and returns the segment bytes fetched. */
+    private long catchUp(Node node) throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot begun = RaftSnapshotTransfer.beginReusing(snapshot, node.fixture);
+            long bytes = begun.missingBytes();
+            node.fixture.data().checkpointer().eraseDeletedBefore(begun, node.fixture.data().journal());
+            node.install(RaftSnapshotTransfer.fetch(snapshot, begun, random));
+            return bytes;
+        }
+    }
+
+    private void assertCaughtUp(Node node) {
+        assertThat(payloads(node.fixture.log(topic.partition(0))))
+                .isEqualTo(payloads(sender.fixture.log(topic.partition(0))));
+    }
+
+    private void commit(Command<?> command) throws IOException {
+        sender.fixture.data().journal().submit(command).join();
+        sender.fixture.data().checkpoint();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void onlyMissedBytesAreFetchedAndNeedSpace(int messages) throws IOException {
+        long missed = miss(messages);
+        receiver.disk.setCapacity(receiver.disk.usedBytes() + missed + 1000);
+        assertThat(catchUp(receiver)).isEqualTo(missed);
+        assertCaughtUp(receiver);
+    }
+
+    @Test
+    void damagedLocalSegmentIsFetched() throws IOException {
+        long missed = miss(1);
+        Path damaged = receiver.segments().get(1);
+        receiver.disk.flipBit(damaged, 8 * 1000);
+        assertThat(catchUp(receiver)).isEqualTo(missed + sender.disk.size(damaged));
+        assertCaughtUp(receiver);
+    }
+
+    @Test
+    void damagedActiveSegmentStaysUntilTheNextAttemptHasFetchedIt() throws IOException {
+        miss(1);
+        Path active = receiver.segments().get(receiver.segments().size() - 1);
+        receiver.disk.flipBit(active, 8 * 200);
+        assertThatIOException().isThrownBy(() -> catchUp(receiver)).isInstanceOf(CorruptFileException.class);
+        assertThat(receiver.segments()).contains(active);
+        publish("later", 1);
+        sender.fixture.data().checkpoint();
+        assertThat(catchUp(receiver)).isEqualTo(sender.disk.size(active));
+        assertCaughtUp(receiver);
+    }
+
+    private void rewriteOldestPlain(Node node, UnaryOperator<RecordBatch> change) throws IOException {
+        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(node.fixture.log(topic.partition(0)), batch -> {
+                    RecordBatch changed = change.apply(batch);
+                    changed.stamp(batch.baseOffset(), batch.leaderEpoch());
+                    return changed;
+                })
+                .orElseThrow()) {
+            assertThat(rewrite.advance(SEGMENT_BYTES)).isFalse();
+            assertThat(rewrite.advance(SEGMENT_BYTES)).isTrue();
+            rewrite.replaceOriginal();
+        }
+    }
+
+    @Test
+    void intactSegmentWithOtherMessagesIsFetched() throws IOException {
+        miss(1);
+        rewriteOldestPlain(receiver, batch -> ShardDataFixture.batch("x" + batch.baseOffset() + ".".repeat(200)));
+        catchUp(receiver);
+        assertCaughtUp(receiver);
+    }
+
+    @Test
+    void divergedReplicaReusesNothing() throws IOException {
+        miss(1);
+        receiver.fixture.directory().diverged().advanceTo(1);
+        assertThat(catchUp(receiver))
+                .isEqualTo(sender.fixture.log(topic.partition(0)).sizeInBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void segmentsThatTheNodesEncryptSeparatelyAreReused(boolean isSenderAhead) throws IOException {
+        long missed = miss(1);
+        XaesGcm cipher = new XaesGcm(new byte[32], random);
+        for (Node node : List.of(sender, receiver, isSenderAhead ? sender : receiver)) {
+            rewriteOldestPlain(node, batch -> EncryptedBatch.encrypt(batch, topic.id(), 0, 1, cipher));
+        }
+        assertThat(catchUp(receiver)).isEqualTo(missed);
+    }
+
+    @Test
+    void segmentThatOnlyTheReceiverHasEvictedIsNotFetched() throws IOException {
+        commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
+        LogTier.Pending file =
+                sender.fixture.log(topic.partition(0)).tier().pending().get(0);
+        TieredSegment row = new TieredSegment(topic.partition(0), 0, file.endOffset(), file.bytes(), 0, 0, false, 0);
+        commit(new AddTieredSegmentCommand(row));
+        miss(1);
+        receiver.fixture.log(row.partition()).tier().evict(row);
+        long missed = miss(1);
+        assertThat(catchUp(receiver)).isEqualTo(missed);
+        assertThat(receiver.fixture.log(row.partition()).tier().findEvicted(0)).contains(row);
+    }
+
+    /** At offset 61, all of the receiver's messages are deleted, but its active segment is still needed. */
+    @ParameterizedTest
+    @ValueSource(ints = {45, 61, 90})
+    void deletedMessagesMakeRoomOnANearlyFullDisk(int start) throws IOException {
+        long missed = miss(45);
+        commit(new AdvanceLogStartCommand(topic.partition(0), start));
+        long segmentBytes = receiver.fixture.log(topic.partition(0)).sizeInBytes();
+        receiver.disk.setCapacity(receiver.disk.usedBytes() + segmentBytes / 4);
+        assertThat(catchUp(receiver)).isLessThanOrEqualTo(missed);
+        assertCaughtUp(receiver);
+    }
+
+    @Test
+    void outdatedSnapshotErasesNoNewerTopic() throws IOException {
+        topic = create("newer");
+        publish("m", 20);
+        receiver.member.deliver(Integer.MAX_VALUE);
+        catchUp(receiver);
+        assertCaughtUp(receiver);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 75})
+    void receiverCatchesUpEitherWayAfterAPowerCutAtAnyStep(int start) throws IOException {
+        miss(20);
+        commit(new AdvanceLogStartCommand(topic.partition(0), start));
+        Map<SimulatedDisk, StateImage> cuts = new LinkedHashMap<>();
+        receiver.disk.setHook((operation, path) -> {
+            for (SimulatedDisk.Survival survival : SimulatedDisk.Survival.values()) {
+                cuts.put(receiver.disk.afterPowerCut(survival, random), receiver.store.load());
+            }
+        });
+        catchUp(receiver);
+        receiver.disk.setHook((operation, path) -> {});
+
+        for (Map.Entry<SimulatedDisk, StateImage> cut : cuts.entrySet()) {
+            receiver.fixture.close();
+            receiver = new Node(log, cut.getKey(), cut.getValue());
+            if (random.nextBoolean()) {
+                receiver.member.deliver(Integer.MAX_VALUE);
+            } else {
+                try {
+                    catchUp(receiver);
+                } catch (CorruptFileException torn) {
+                    catchUp(receiver);
+                }
+            }
+            assertCaughtUp(receiver);
+        }
+    }
+
+    @Test
+    void closingASnapshotDoesNotWaitForACheckpoint() throws IOException {
+        OutgoingSnapshot snapshot = open();
+        synchronized (sender.fixture.data().checkpointer()) {
+            assertThat(CompletableFuture.runAsync(snapshot::close)).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    @Test
+    void logIsReleasedUpToAnOpenSnapshot() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            assertThat(sender.member.takeReleased()).isEqualTo(snapshot.position());
+            miss(1);
+            assertThat(sender.member.takeReleased()).isEqualTo(snapshot.position());
+        }
+    }
+
+    @Test
+    void logIsReleasedAgainWhenAFullDiskPreventsACheckpoint() throws IOException {
+        miss(1);
+        LogPosition saved = receiver.member.takeReleased();
+        receiver.disk.setCapacity(receiver.disk.usedBytes());
+        receiver.member.deliver(Integer.MAX_VALUE);
+        assertThat(receiver.fixture.data().checkpoint()).isFalse();
+        assertThat(receiver.member.takeReleased()).isEqualTo(saved);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,21 @@ public final class RaftSnapshotTransfer {
         return fetch(sent, IncomingRaftSnapshot.begin(receiver, sent.pieces()), random);
     }
 
-    static IncomingRaftSnapshot fetch(OutgoingSnapshot sent, IncomingRaftSnapshot received, RandomGenerator random)
+    /** Fetches the state image, and counts the receiver's own segments as received. */
+    public static IncomingRaftSnapshot beginReusing(OutgoingSnapshot sent, ShardDataFixture receiver)
+            throws IOException {
+        IncomingRaftSnapshot.Sender sender = (piece, offset, bytesMax) -> {
+            ByteBuffer bytes = ByteBuffer.allocate(bytesMax);
+            sent.read(piece, offset, bytes);
+            return bytes.flip();
+        };
+        IncomingRaftSnapshot received = IncomingRaftSnapshot.begin(receiver.directory(), sent.pieces());
+        received.append(0, sender.read(0, 0, (int) sent.image().bytes()));
+        received.reuse(receiver.data().state(), sender);
+        return received;
+    }
+
+    public static IncomingRaftSnapshot fetch(OutgoingSnapshot sent, IncomingRaftSnapshot received, RandomGenerator random)
             throws IOException {
         for (int piece = 0; piece < sent.pieces().size(); piece++) {
             long at = received.receivedBytes(piece);

@@ -41,6 +41,7 @@ public final class SimulatedRaftLog {
 
     /** One node's view of the log. */
     public final class Member implements RaftLog {
+        private volatile LogPosition released;
 
         private final Replica replica;
 
@@ -110,7 +111,16 @@ public final class SimulatedRaftLog {
         }
 
         @Override
-        public void release(LogPosition through) {}
+        public void release(LogPosition through) {
+            released = through;
+        }
+
+        /** Returns the position of the last release since the previous call, or null. */
+        public LogPosition takeReleased() {
+            LogPosition last = released;
+            released = null;
+            return last;
+        }
 
         @Override
         public void leave() {}

@@ -127,18 +127,22 @@ class ReplicatedShardTest {
         /** Installs the other replica's last checkpoint as a snapshot, if it is ahead of this replica. */
         void install(Replica other, Random random) throws IOException {
             try (OutgoingSnapshot sent = other.fixture.data().checkpointer().openSnapshot()) {
-                IncomingRaftSnapshot received = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
+                IncomingRaftSnapshot received = fetch(sent, random);
                 if (random.nextBoolean()) {
                     // Take a checkpoint on the sender and fetch again, to check that a checkpoint does not delete the
                     // files of an open snapshot.
                     other.fixture.data().checkpoint();
-                    received = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
+                    received = fetch(sent, random);
                 }
                 LogPosition installed = installOrFetchAgain(sent, received, random);
                 if (random.nextBoolean()) {
                     member.skipTo(installed);
                 }
             }
+        }
+
+        private IncomingRaftSnapshot fetch(OutgoingSnapshot sent, Random random) throws IOException {
+            return RaftSnapshotTransfer.fetch(sent, RaftSnapshotTransfer.beginReusing(sent, fixture), random);
         }
 
         /**
@@ -150,7 +154,7 @@ class ReplicatedShardTest {
             try {
                 return fixture.data().install(received, member.replica());
             } catch (CorruptFileException e) {
-                IncomingRaftSnapshot again = RaftSnapshotTransfer.fetch(sent, fixture.directory(), random);
+                IncomingRaftSnapshot again = fetch(sent, random);
                 return fixture.data().install(again, member.replica());
             }
         }
