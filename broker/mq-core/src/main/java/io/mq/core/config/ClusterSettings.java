@@ -107,6 +107,13 @@ public final class ClusterSettings {
             10 * SettingGroup.GIB,
             "The rate at which a node fetches a snapshot after a long outage or when it starts with an empty directory. A lower rate has less impact on producers and consumers.");
 
+    public static final Setting<Long> CATCH_UP_BYTES_MAX = GROUP.bytes(
+            "mq.cluster.catch-up-bytes-max",
+            "1GiB",
+            0,
+            4 * SettingGroup.GIB,
+            "The size up to which a node's Raft logs, taken together, keep entries for absent nodes. A node that has missed more fetches a Raft snapshot. Little free disk space or a small heap lowers the limit.");
+
     private ClusterSettings() {}
 
     private static Optional<HostAndPort> address(String text) {

@@ -301,6 +301,8 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 .with("mq.storage.segment-bytes", isTiered && !(workload instanceof LogWorkload) ? "64KiB" : "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
+                // Without a low limit, no restarted node would need a Raft snapshot. Releases reject the setting.
+                .with(released.isPresent() ? Map.of() : Map.of("mq.cluster.catch-up-bytes-max", "1MiB"))
                 .with(settings);
     }
 
