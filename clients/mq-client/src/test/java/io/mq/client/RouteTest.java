@@ -1,15 +1,15 @@
 package io.mq.client;
 
-import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
-import io.mq.proto.TransactResponse;
-import io.mq.proto.TransactRequest;
-import io.grpc.stub.StreamObserver;
 import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.mq.client.internal.producer.ShardPipelines;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,34 +124,36 @@ class RouteTest {
     }
 
     @Test
- void commitAtAFrozenLeaderIsRepeatedAtTheNewOneBeforeItsDeadline() {
- var silent = new MessageQueueServiceImplBase() {
- @Override
- public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {}
- };
- var committing = new MessageQueueServiceImplBase() {
- @Override
- public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
- answer.onNext(TransactResponse.getDefaultInstance());
- answer.onCompleted();
- }
- };
- firstLeaderService.setLeader("");
- try (FakeServer frozen = FakeServer.start(silent.bindService(), firstLeaderService.bindService());
- FakeServer next = FakeServer.start(committing.bindService());
- MqClient patient = MqClient.forAddresses(List.of(frozen.address())).deadline(Duration.ofHours(1)).build()) {
- Transaction transaction = patient.transaction();
- transaction.send(TOPIC, Message.of("m"));
- CompletableFuture<Void> commit = CompletableFuture.runAsync(transaction::commit);
- await().until(() -> frozen.calls("Transact") == 1);
+    void commitAtAFrozenLeaderIsRepeatedAtTheNewOneBeforeItsDeadline() {
+        var silent = new MessageQueueServiceImplBase() {
+            @Override
+            public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {}
+        };
+        var committing = new MessageQueueServiceImplBase() {
+            @Override
+            public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
+                answer.onNext(TransactResponse.getDefaultInstance());
+                answer.onCompleted();
+            }
+        };
+        firstLeaderService.setLeader("");
+        try (FakeServer frozen = FakeServer.start(silent.bindService(), firstLeaderService.bindService());
+                FakeServer next = FakeServer.start(committing.bindService());
+                MqClient patient = MqClient.forAddresses(List.of(frozen.address()))
+                        .deadline(Duration.ofHours(1))
+                        .build()) {
+            Transaction transaction = patient.transaction();
+            transaction.send(TOPIC, Message.of("m"));
+            CompletableFuture<Void> commit = CompletableFuture.runAsync(transaction::commit);
+            await().until(() -> frozen.calls("Transact") == 1);
 
- firstLeaderService.setLeader(next.address());
+            firstLeaderService.setLeader(next.address());
 
- assertThat(commit).succeedsWithin(Duration.ofSeconds(30));
- }
- }
+            assertThat(commit).succeedsWithin(Duration.ofSeconds(30));
+        }
+    }
 
- @Test
+    @Test
     void producerSwitchesFromUnresponsiveLeaderToNewLeader() {
         firstLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC)) {

@@ -54,11 +54,13 @@ class ReturningNodeTest {
                 }
             });
             LocalCluster.Node returned = cluster.node("n3");
-            await().atMost(SOON).until(() -> returned.broker().status().health().problems().stream()
-                    .anyMatch(problem -> problem.contains("the disk has no room")));
+            await().atMost(SOON)
+                    .until(() -> returned.broker().status().health().problems().stream()
+                            .anyMatch(problem -> problem.contains("the disk has no room")));
             usable.set(1L << 30);
             await().atMost(SOON)
-                    .until(() -> returned.clusterNode().statistics().shards().get(0).snapshotsReceived() > 0);
+                    .until(() ->
+                            returned.clusterNode().statistics().shards().get(0).snapshotsReceived() > 0);
             long missedBytes = Files.size(segment("n3")) - keptBytes;
             assertThat(returned.clusterNode().statistics().shards().get(0).snapshotBytesReceived())
                     .isLessThan(missedBytes + keptBytes / 2);

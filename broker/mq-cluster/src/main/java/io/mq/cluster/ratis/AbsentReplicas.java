@@ -71,8 +71,9 @@ final class AbsentReplicas {
      */
     synchronized long release(long checkpoint, Map<String, Long> commitIndexes, LogSize size, CatchUpLimits limits) {
         long now = nanoClock.getAsLong();
-        lags.entrySet().removeIf(lag -> commitIndexes.getOrDefault(lag.getKey(), Long.MAX_VALUE)
-                != lag.getValue().commitIndex);
+        lags.entrySet()
+                .removeIf(
+                        lag -> commitIndexes.getOrDefault(lag.getKey(), Long.MAX_VALUE) != lag.getValue().commitIndex);
         long through = checkpoint;
         for (Map.Entry<String, Long> replica : commitIndexes.entrySet()) {
             long index = replica.getValue();

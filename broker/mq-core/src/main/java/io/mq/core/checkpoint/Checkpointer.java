@@ -291,7 +291,8 @@ public final class Checkpointer {
     /** Returns whether anything was erased. Runs while no command is being applied. */
     private boolean eraseDeleted(IncomingRaftSnapshot snapshot, StateImage image) {
         boolean isErased = false;
-        for (PartitionId id : state.catalog().topics().stream().flatMap(Topic::logs).toList()) {
+        for (PartitionId id :
+                state.catalog().topics().stream().flatMap(Topic::logs).toList()) {
             long start = image.rows(Catalog.TOPICS).containsKey(id.topicId())
                     ? image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW).start()
                     : Long.MAX_VALUE;

@@ -62,10 +62,12 @@ final class LocalCopies {
     /** Returns whether a piece is a tiered segment that this node has evicted, and so need not fetch. */
     static boolean isEvicted(ShardState state, StateImage image, SnapshotPiece piece) {
         return SegmentName.parse(Path.of(piece.name()), state.catalog()::find)
-                .flatMap(name -> state.logs().find(name.log()).flatMap(log -> log.tier()
-                        .findEvicted(name.baseOffset())
-                        .filter(row -> row.baseOffset() == name.baseOffset()
-                                && !log.tier().isLost(row))))
+                .flatMap(name -> state.logs()
+                        .find(name.log())
+                        .flatMap(log -> log.tier()
+                                .findEvicted(name.baseOffset())
+                                .filter(row -> row.baseOffset() == name.baseOffset()
+                                        && !log.tier().isLost(row))))
                 .filter(row ->
                         !row.isSkipped() && row.equals(image.rows(Logs.TIERED).get(row.place())))
                 .isPresent();

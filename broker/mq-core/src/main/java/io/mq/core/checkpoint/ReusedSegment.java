@@ -83,7 +83,7 @@ final class ReusedSegment {
         if (own.headerDamage().isPresent() || theirs.headerDamage().isPresent()) {
             return false;
         }
-        return own.isEncrypted() || theirs.isEncrypted()
+        return (own.isEncrypted() || theirs.isEncrypted())
                 ? own.nextOffset() == theirs.nextOffset() && own.appendTimeMillis() == theirs.appendTimeMillis()
                 : own.bytes().equals(theirs.bytes());
     }

@@ -425,7 +425,10 @@ class RaftSnapshotTest {
         try (OutgoingSnapshot snapshot = open()) {
             IncomingRaftSnapshot begun = RaftSnapshotTransfer.beginReusing(snapshot, node.fixture);
             long bytes = begun.missingBytes();
-            node.fixture.data().checkpointer().eraseDeletedBefore(begun, node.fixture.data().journal());
+            node.fixture
+                    .data()
+                    .checkpointer()
+                    .eraseDeletedBefore(begun, node.fixture.data().journal());
             node.install(RaftSnapshotTransfer.fetch(snapshot, begun, random));
             return bytes;
         }

@@ -33,8 +33,8 @@ public final class RaftSnapshotTransfer {
         return received;
     }
 
-    public static IncomingRaftSnapshot fetch(OutgoingSnapshot sent, IncomingRaftSnapshot received, RandomGenerator random)
-            throws IOException {
+    public static IncomingRaftSnapshot fetch(
+            OutgoingSnapshot sent, IncomingRaftSnapshot received, RandomGenerator random) throws IOException {
         for (int piece = 0; piece < sent.pieces().size(); piece++) {
             long at = received.receivedBytes(piece);
             // A simulated disk copies the whole file at each write, so large files use large chunks.

@@ -146,7 +146,9 @@ public final class ChaosCommand implements Callable<Integer> {
                     "With --nodes, --disaster or --heavy: the object store, file (a directory) or s3 (SeaweedFS on this machine). With --heavy, it turns on scheduled snapshots. Default: file for --disaster and --tiered, otherwise none.")
     private TestStore.Kind store;
 
-    @Option(names = "--tiered", description = "With --nodes, --disaster or --heavy: give topics a local retention of 1 s.")
+    @Option(
+            names = "--tiered",
+            description = "With --nodes, --disaster or --heavy: give topics a local retention of 1 s.")
     private boolean isTiered;
 
     @Option(
@@ -245,8 +247,14 @@ public final class ChaosCommand implements Callable<Integer> {
             throw bad("--ledger needs Payara Micro and Derby from the build; run ./mq chaos in a checkout of mq");
         }
         if (!campaigns.isEmpty()) {
-            for (String option :
-                    List.of("--servers", "--consumers", "--groups", "--faults", "--gap-seconds", "--upgrade-from", "--secure")) {
+            for (String option : List.of(
+                    "--servers",
+                    "--consumers",
+                    "--groups",
+                    "--faults",
+                    "--gap-seconds",
+                    "--upgrade-from",
+                    "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw bad(campaigns.get(0) + " has its own clients and faults; omit " + option);
                 }
@@ -319,9 +327,7 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     private TopicConfig topicDefaults() {
-        return isTiered
-                ? TieredTopics.CONFIG
-                : TopicConfig.getDefaultInstance();
+        return isTiered ? TieredTopics.CONFIG : TopicConfig.getDefaultInstance();
     }
 
     private Report runCampaign(Path workingDirectory, long chosenSeed, PrintStream progress) throws Exception {
@@ -357,7 +363,8 @@ public final class ChaosCommand implements Callable<Integer> {
         return ChaosReport.sum(run(workingDirectory, chosenSeed, progress), chosenSeed);
     }
 
-    private Report runCluster(Path workingDirectory, Map<String, String> all, long chosenSeed, PrintStream progress) throws Exception {
+    private Report runCluster(Path workingDirectory, Map<String, String> all, long chosenSeed, PrintStream progress)
+            throws Exception {
         try (Network network = IsolatedJvm.isCurrent() ? NamespaceNetwork.open(nodes) : new LoopbackNetwork()) {
             List<FaultKind> kinds = faultKinds(network, progress);
             progress.printf(

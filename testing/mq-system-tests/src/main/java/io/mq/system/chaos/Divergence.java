@@ -27,7 +27,12 @@ final class Divergence {
      * @param isTiered whether nodes evict segments, so that only the batches that all of them have can be compared
      * @return the number of logs, including side logs, that had batches to compare
      */
-    static int find(List<Path> nodes, List<Long> acknowledgedEnds, List<String> wholeTopics, boolean isTiered, Findings findings)
+    static int find(
+            List<Path> nodes,
+            List<Long> acknowledgedEnds,
+            List<String> wholeTopics,
+            boolean isTiered,
+            Findings findings)
             throws IOException {
         for (int partition = 0; partition < acknowledgedEnds.size(); partition++) {
             for (Path node : nodes) {

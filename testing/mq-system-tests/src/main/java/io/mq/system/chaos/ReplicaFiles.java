@@ -37,7 +37,9 @@ final class ReplicaFiles {
             }
         }
         // All earlier segments may be in the object store. A segment is named after its first offset.
-        return segments.isEmpty() ? 0 : Long.parseLong(segments.get(0).getFileName().toString().replace(".log", ""));
+        return segments.isEmpty()
+                ? 0
+                : Long.parseLong(segments.get(0).getFileName().toString().replace(".log", ""));
     }
 
     /** Returns a map from the base offset of each batch in the log to a checksum of the whole batch. */

@@ -32,7 +32,8 @@ class DivergenceTest {
 
     private long divergent() throws IOException {
         Findings findings = new Findings(new PrintStream(new ByteArrayOutputStream()));
-        Divergence.find(List.of(directory.resolve("a"), directory.resolve("b")), List.of(), List.of("later"), false, findings);
+        Divergence.find(
+                List.of(directory.resolve("a"), directory.resolve("b")), List.of(), List.of("later"), false, findings);
         return findings.divergentCount();
     }
 

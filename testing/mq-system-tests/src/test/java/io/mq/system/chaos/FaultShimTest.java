@@ -28,7 +28,8 @@ class FaultShimTest {
     }
 
     private Process start(String... command) throws IOException {
-        return new ProcessBuilder(Stream.concat(FaultShim.COMMAND_PREFIX.stream(), Stream.of(command)).toList())
+        return new ProcessBuilder(Stream.concat(FaultShim.COMMAND_PREFIX.stream(), Stream.of(command))
+                        .toList())
                 .directory(directory.toFile())
                 .start();
     }
@@ -47,7 +48,8 @@ class FaultShimTest {
     @Test
     void wallClockIsShifted() throws IOException {
         shim.shiftClock(Duration.ofHours(-2));
-        String seconds = start("date", "+%s").inputReader(StandardCharsets.UTF_8).readLine();
+        String seconds =
+                start("date", "+%s").inputReader(StandardCharsets.UTF_8).readLine();
 
         assertThat(Duration.between(Instant.ofEpochSecond(Long.parseLong(seconds)), Instant.now()))
                 .isBetween(Duration.ofHours(1), Duration.ofHours(3));

@@ -66,7 +66,8 @@ public final class Cluster implements Closeable {
             }
             for (int i = 0; i < count; i++) {
                 NodeAddress own = addresses.get(i);
-                ServerOptions nodeOptions = common.inDirectory(options.directory().resolve(own.id()))
+                ServerOptions nodeOptions = common.inDirectory(
+                                options.directory().resolve(own.id()))
                         .launchedBy(network.commandPrefix(i))
                         .withArguments(arguments(own, addresses));
                 Optional<SmallDisk> disk =
@@ -98,7 +99,8 @@ public final class Cluster implements Closeable {
         List<String> arguments = new ArrayList<>(
                 List.of("--addr", own.grpc(), "--http-addr", own.http(), "--data-dir", "data", "--node-id", own.id()));
         if (all.size() > 1) {
-            String seeds = String.join(",", all.stream().map(NodeAddress::cluster).toList());
+            String seeds =
+                    String.join(",", all.stream().map(NodeAddress::cluster).toList());
             arguments.addAll(List.of("--cluster-addr", own.cluster(), "--cluster-seeds", seeds));
         }
         return arguments.toArray(String[]::new);

@@ -115,7 +115,8 @@ public final class Node {
     /** Preloads a {@link FaultShim} from the next start. */
     void installShim() throws IOException {
         shim = Optional.of(FaultShim.build(options.directory()));
-        options = options.launchedBy(Stream.concat(options.launcher().stream(), FaultShim.COMMAND_PREFIX.stream()).toList());
+        options = options.launchedBy(Stream.concat(options.launcher().stream(), FaultShim.COMMAND_PREFIX.stream())
+                .toList());
     }
 
     /**
@@ -270,7 +271,8 @@ public final class Node {
     }
 
     private HttpResponse<String> askHealth(String check) throws IOException, InterruptedException {
-        HttpRequest request = request("/health/" + check).timeout(RESPONSE_TIMEOUT).build();
+        HttpRequest request =
+                request("/health/" + check).timeout(RESPONSE_TIMEOUT).build();
         return http.send(request, BodyHandlers.ofString());
     }
 

@@ -24,7 +24,8 @@ public final class Programs {
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();
         if (status != 0) {
-            throw new IOException("'%s' exited with status %d: %s".formatted(String.join(" ", command), status, printed.strip()));
+            throw new IOException(
+                    "'%s' exited with status %d: %s".formatted(String.join(" ", command), status, printed.strip()));
         }
         return printed;
     }

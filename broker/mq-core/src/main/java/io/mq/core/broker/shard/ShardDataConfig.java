@@ -41,7 +41,8 @@ public record ShardDataConfig(
 
     /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
     public ShardDataConfig perShard(int count) {
-        return new ShardDataConfig(journal, Math.max(OPEN_FILES_MIN, openFilesMax / count), tailBytesMax / count, catchUp, count);
+        return new ShardDataConfig(
+                journal, Math.max(OPEN_FILES_MIN, openFilesMax / count), tailBytesMax / count, catchUp, count);
     }
 
     public static ShardDataConfig from(Configuration configuration, MemoryLimits memory) {

@@ -1,21 +1,21 @@
 package io.mq.client.internal.connection;
 
-import io.mq.shaded.io.grpc.ManagedChannel;
-import java.time.Duration;
 import io.mq.client.internal.support.Errors;
 import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.stub.ClientCalls;
 import io.mq.shaded.io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes unary gRPC calls with the client's deadline. */
 public final class Unary {
 
     /** How long a repeatable call may wait for a former leader. A healthy one responds well within this time. */
- private static final Duration FORMER_LEADER_WAIT = Duration.ofSeconds(1);
+    private static final Duration FORMER_LEADER_WAIT = Duration.ofSeconds(1);
 
- private Unary() {}
+    private Unary() {}
 
     /**
      * Starts a call. The returned future completes on a callback thread, with the response or an {@code MqException}.
@@ -27,28 +27,26 @@ public final class Unary {
     /** Like {@link #call}, but the future completes on the event loop, and its failure is not converted. */
     public static <Q, A> CompletableFuture<A> callInternally(
             Connection connection, MethodDescriptor<Q, A> method, Q request) {
- return callInternally(connection, method, request, false);
- }
+        return callInternally(connection, method, request, false);
+    }
 
- /** @param isRepeatable whether the caller retries a cancelled call, so that it need not wait for a former leader */
- static <Q, A> CompletableFuture<A> callInternally(Connection connection, MethodDescriptor<Q, A> method, Q request, boolean isRepeatable) {
+    /** @param isRepeatable whether the caller retries a cancelled call, so that it need not wait for a former leader */
+    static <Q, A> CompletableFuture<A> callInternally(
+            Connection connection, MethodDescriptor<Q, A> method, Q request, boolean isRepeatable) {
         if (connection.isClosed()) {
             // Fail immediately. The event loop has stopped, so the call would never complete.
             return CompletableFuture.failedFuture(Errors.closed("the client"));
         }
         CompletableFuture<A> response = new CompletableFuture<>();
         connection.resetConnectBackoff();
-        ContextAdapter.startCall(
-                connection.unaryOptions(),
-                response,
-                options -> {
- ManagedChannel channel = connection.channel();
- ClientCall<Q, A> call = channel.newCall(method, options);
- start(call, request, response);
- if (isRepeatable) {
- connection.loop().execute(() -> cancelOnReroute(connection, channel, call, response));
- }
- });
+        ContextAdapter.startCall(connection.unaryOptions(), response, options -> {
+            ManagedChannel channel = connection.channel();
+            ClientCall<Q, A> call = channel.newCall(method, options);
+            start(call, request, response);
+            if (isRepeatable) {
+                connection.loop().execute(() -> cancelOnReroute(connection, channel, call, response));
+            }
+        });
         ClientLoop.clearThreadLocals();
         return response;
     }
@@ -68,25 +66,27 @@ public final class Unary {
             connection.watch().start();
             connection.resetConnectBackoff();
             ManagedChannel channel = connection.channel();
- ClientCall<Q, A> call = channel.newCall(method, connection.unaryOptions());
- start(call, request, response);
- cancelOnReroute(connection, channel, call, response);
+            ClientCall<Q, A> call = channel.newCall(method, connection.unaryOptions());
+            start(call, request, response);
+            cancelOnReroute(connection, channel, call, response);
         });
         return response;
     }
 
     /** A frozen leader keeps its connections open, so the call would otherwise last until its deadline. */
- private static void cancelOnReroute(Connection connection, ManagedChannel channel, ClientCall<?, ?> call, CompletableFuture<?> response) {
- Route.RouteListener listener = unresponsive -> {
- if (channel == unresponsive || channel != connection.channel()) {
- connection.loop().after(FORMER_LEADER_WAIT, () -> call.cancel("the leader has changed", null));
- }
- };
- connection.route().add(listener);
- var unused = response.whenCompleteAsync((value, failure) -> connection.route().remove(listener), connection.loop());
- }
+    private static void cancelOnReroute(
+            Connection connection, ManagedChannel channel, ClientCall<?, ?> call, CompletableFuture<?> response) {
+        Route.RouteListener listener = unresponsive -> {
+            if (channel == unresponsive || channel != connection.channel()) {
+                connection.loop().after(FORMER_LEADER_WAIT, () -> call.cancel("the leader has changed", null));
+            }
+        };
+        connection.route().add(listener);
+        var unused = response.whenCompleteAsync(
+                (value, failure) -> connection.route().remove(listener), connection.loop());
+    }
 
- private static <Q, A> void start(ClientCall<Q, A> call, Q request, CompletableFuture<A> response) {
+    private static <Q, A> void start(ClientCall<Q, A> call, Q request, CompletableFuture<A> response) {
         ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
             private A value;
 

@@ -30,9 +30,6 @@ public record Fault(FaultKind kind, List<Node> victims, String role, Step inject
     /** Returns a description such as {@code cut of n1 (leader)}. */
     public String describe() {
         return "%s of %s (%s)"
-                .formatted(
-                        kind.text(),
-                        victims.stream().map(Node::id).collect(Collectors.joining(", ")),
-                        role);
+                .formatted(kind.text(), victims.stream().map(Node::id).collect(Collectors.joining(", ")), role);
     }
 }

@@ -130,8 +130,7 @@ public final class FaultGenerator {
     }
 
     private Fault stopAndStart(Node victim) {
-        return fault(
-                FaultKind.STOP, List.of(victim), () -> stop(victim), downMillis(), () -> cluster.start(victim));
+        return fault(FaultKind.STOP, List.of(victim), () -> stop(victim), downMillis(), () -> cluster.start(victim));
     }
 
     private Fault roll() {
@@ -191,11 +190,7 @@ public final class FaultGenerator {
 
     private Fault cut(Node victim) {
         return fault(
-                FaultKind.CUT,
-                List.of(victim),
-                () -> network.isolate(victim.number()),
-                cutMillis(),
-                network::repair);
+                FaultKind.CUT, List.of(victim), () -> network.isolate(victim.number()), cutMillis(), network::repair);
     }
 
     private Fault cutOneWay(Node victim) {
@@ -234,11 +229,7 @@ public final class FaultGenerator {
 
     private Fault slow(Node victim) {
         return fault(
-                FaultKind.SLOW,
-                List.of(victim),
-                () -> network.slow(victim.number()),
-                cutMillis(),
-                network::repair);
+                FaultKind.SLOW, List.of(victim), () -> network.slow(victim.number()), cutMillis(), network::repair);
     }
 
     private Fault hungDisk(FaultKind kind, Node victim) {
@@ -246,11 +237,22 @@ public final class FaultGenerator {
     }
 
     private Fault slowDisk(Node victim) {
-        return fault(FaultKind.SLOW_DISK_LEADER, List.of(victim), () -> victim.shim().delayFsync(SLOW_FSYNC), (int) SLOW_FSYNC.toMillis(), victim.shim()::repair);
+        return fault(
+                FaultKind.SLOW_DISK_LEADER,
+                List.of(victim),
+                () -> victim.shim().delayFsync(SLOW_FSYNC),
+                (int) SLOW_FSYNC.toMillis(),
+                victim.shim()::repair);
     }
 
     private Fault slowDisks() {
-        return new Fault(FaultKind.SLOW_DISK_ALL, cluster.nodes(), "all", () -> delayAllDisks(MODERATE_FSYNC), ALL_DISKS_SLOW, () -> delayAllDisks(Duration.ZERO));
+        return new Fault(
+                FaultKind.SLOW_DISK_ALL,
+                cluster.nodes(),
+                "all",
+                () -> delayAllDisks(MODERATE_FSYNC),
+                ALL_DISKS_SLOW,
+                () -> delayAllDisks(Duration.ZERO));
     }
 
     private void delayAllDisks(Duration delay) throws IOException {
@@ -279,12 +281,7 @@ public final class FaultGenerator {
         cluster.awaitReady(REJOIN_LIMIT);
     }
 
-    private Fault fault(
-            FaultKind kind,
-            List<Node> victims,
-            Fault.Step inject,
-            int durationMillis,
-            Fault.Step repair) {
+    private Fault fault(FaultKind kind, List<Node> victims, Fault.Step inject, int durationMillis, Fault.Step repair) {
         return new Fault(kind, victims, role(victims), inject, Duration.ofMillis(durationMillis), repair);
     }
 
@@ -299,7 +296,10 @@ public final class FaultGenerator {
 
     /** Returns each node once for every shard that it leads. */
     private List<Node> leaders() {
-        return IntStream.range(0, shards).mapToObj(cluster::leader).flatMap(Optional::stream).toList();
+        return IntStream.range(0, shards)
+                .mapToObj(cluster::leader)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns the node that leads the fewest shards, apart from the given one. */

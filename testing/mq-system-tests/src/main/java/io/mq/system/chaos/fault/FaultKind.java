@@ -28,9 +28,12 @@ public enum FaultKind {
     SLOW("a node's outbound traffic is rate-limited, and dropped when the queue is full", Network::canSlow),
     HUNG_DISK_LEADER("fsync hangs on the leader, which must become unready", network -> FaultShim.isPossible()),
     HUNG_DISK_FOLLOWER("the same on the node that leads the fewest shards", network -> FaultShim.isPossible()),
-    SLOW_DISK_LEADER("fsync takes 2 s on the leader; publishes must become faster than that", network -> FaultShim.isPossible()),
+    SLOW_DISK_LEADER(
+            "fsync takes 2 s on the leader; publishes must become faster than that", network -> FaultShim.isPossible()),
     SLOW_DISK_ALL("fsync takes 150 ms on all nodes; leadership must not bounce", network -> FaultShim.isPossible()),
-    CLOCK_AHEAD("the leader's clock is 2 h ahead; no message may be deleted or expire early", network -> FaultShim.isPossible()),
+    CLOCK_AHEAD(
+            "the leader's clock is 2 h ahead; no message may be deleted or expire early",
+            network -> FaultShim.isPossible()),
     CLOCK_BEHIND("the same with a clock that is 2 h behind", network -> FaultShim.isPossible()),
     NEW_ADDRESS("SIGTERM, and restart with the same data and a new cluster port");
 
@@ -60,7 +63,8 @@ public enum FaultKind {
     /** Returns whether the nodes must run with a {@link FaultShim}. */
     public boolean needsShim() {
         return switch (this) {
-            case HUNG_DISK_LEADER, HUNG_DISK_FOLLOWER, SLOW_DISK_LEADER, SLOW_DISK_ALL, CLOCK_AHEAD, CLOCK_BEHIND -> true;
+            case HUNG_DISK_LEADER, HUNG_DISK_FOLLOWER, SLOW_DISK_LEADER, SLOW_DISK_ALL, CLOCK_AHEAD, CLOCK_BEHIND ->
+                true;
             default -> false;
         };
     }

@@ -83,7 +83,8 @@ final class HostProbe implements Closeable {
     /** Answers each byte of input with the scheduling delay and the fsync time, and exits when the input ends. */
     public static void main(String[] args) throws IOException {
         ScheduledExecutorService timers = Executors.newScheduledThreadPool(2);
-        try (FileChannel file = FileChannel.open(Path.of(args[0]), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+                FileChannel.open(Path.of(args[0]), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             GapClock scheduling = repeat(timers, () -> {});
             GapClock fsyncs = repeat(timers, () -> flush(file));
             while (System.in.read() >= 0) {

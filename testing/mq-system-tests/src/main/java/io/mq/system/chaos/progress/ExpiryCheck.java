@@ -54,7 +54,8 @@ final class ExpiryCheck {
                         .setPartition(partition)
                         .setPayload(ByteString.copyFromUtf8(topic))
                         .build();
-                long offset = RETRY.call(() -> connection.blocking().publish(publish)).getOffset();
+                long offset =
+                        RETRY.call(() -> connection.blocking().publish(publish)).getOffset();
                 messages.add(FetchRequest.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition)

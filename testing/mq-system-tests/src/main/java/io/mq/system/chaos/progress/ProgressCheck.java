@@ -68,13 +68,12 @@ public final class ProgressCheck implements Closeable {
      * @return the clocks that must advance before the fault is injected
      */
     public List<GapClock> start(List<String> healthy, Duration usualDeadline, GapClock consumer) {
-        Duration deadline =
-                switch (fault.kind()) {
-                    // A call that waits for the slow disk must not count as progress.
-                    case SLOW_DISK_LEADER -> FaultGenerator.SLOW_FSYNC.multipliedBy(3).dividedBy(4);
-                    case SLOW_DISK_ALL -> gapMax;
-                    default -> usualDeadline;
-                };
+        Duration deadline = switch (fault.kind()) {
+            // A call that waits for the slow disk must not count as progress.
+            case SLOW_DISK_LEADER -> FaultGenerator.SLOW_FSYNC.multipliedBy(3).dividedBy(4);
+            case SLOW_DISK_ALL -> gapMax;
+            default -> usualDeadline;
+        };
         List<String> addresses = new ArrayList<>(healthy);
         Collections.rotate(addresses, round);
         for (Client client : probes.clients(failedCalls)) {
@@ -163,7 +162,9 @@ public final class ProgressCheck implements Closeable {
     }
 
     private List<Long> elections() {
-        return IntStream.range(0, probes.publishes.size()).mapToObj(cluster::elections).toList();
+        return IntStream.range(0, probes.publishes.size())
+                .mapToObj(cluster::elections)
+                .toList();
     }
 
     private void checkLeaderChanges(List<Long> electionsBefore) {

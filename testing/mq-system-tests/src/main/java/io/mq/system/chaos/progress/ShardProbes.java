@@ -64,8 +64,10 @@ public final class ShardProbes {
 
     /** Creates the probes' topic, which has one partition in each shard. */
     public static ShardProbes create(Connection connection, int shards, boolean hasTransactions) {
-        CreateTopicRequest request =
-                CreateTopicRequest.newBuilder().setName(TOPIC).setPartitions(shards).build();
+        CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                .setName(TOPIC)
+                .setPartitions(shards)
+                .build();
         Workload.RETRY.call(() -> connection.blocking().createTopic(request));
         return new ShardProbes(TopicReader.describe(connection, TOPIC).getId(), shards, hasTransactions);
     }

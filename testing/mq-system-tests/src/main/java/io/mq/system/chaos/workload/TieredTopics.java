@@ -21,8 +21,10 @@ public record TieredTopics(List<String> names) {
                 .map(TopicSummary::getName)
                 .toList();
         for (String name : names) {
-            AlterTopicRequest request =
-                    AlterTopicRequest.newBuilder().setName(name).setConfig(CONFIG).build();
+            AlterTopicRequest request = AlterTopicRequest.newBuilder()
+                    .setName(name)
+                    .setConfig(CONFIG)
+                    .build();
             Workload.RETRY.call(() -> connection.blocking().alterTopic(request));
         }
         return new TieredTopics(names);

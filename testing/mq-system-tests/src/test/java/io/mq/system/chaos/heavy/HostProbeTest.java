@@ -18,7 +18,8 @@ class HostProbeTest {
             var unused = probe.take();
             await().atMost(Duration.ofMinutes(2)).until(() -> Files.size(directory.resolve("host-probe")) > 0);
 
-            assertThat(probe.take().describe()).containsPattern("scheduling \\d+ ms, fsync \\d+ ms, stolen CPU \\d+ ms");
+            assertThat(probe.take().describe())
+                    .containsPattern("scheduling \\d+ ms, fsync \\d+ ms, stolen CPU \\d+ ms");
         }
     }
 }

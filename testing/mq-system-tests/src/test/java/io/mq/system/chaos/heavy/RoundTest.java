@@ -36,7 +36,8 @@ class RoundTest {
     void internalErrorFailsTheRunAndReportsTheSeed() {
         runClientThatGets(Status.INTERNAL.withDescription("oops").asRuntimeException());
 
-        HeavyReport report = new HeavyReport(100, 3, 0, 0, HostStalls.NONE, round.findings(), List.of("r3.0-many-roles"), "/logs");
+        HeavyReport report =
+                new HeavyReport(100, 3, 0, 0, HostStalls.NONE, round.findings(), List.of("r3.0-many-roles"), "/logs");
 
         assertThat(report.isGood()).isFalse();
         assertThat(report.toText())
