@@ -1,12 +1,16 @@
 package io.mq.grpc;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ChannelzService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.mq.core.broker.Broker;
+import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.memory.MemoryBudget;
@@ -52,6 +56,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
@@ -60,6 +65,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +98,8 @@ public final class GrpcServer implements Closeable {
 
     /** The page size of Channelz list responses. */
     private static final int CHANNELZ_PAGE = 100;
+
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Broker broker;
     private final Server server;
@@ -270,6 +278,25 @@ public final class GrpcServer implements Closeable {
                 .map(InetSocketAddress.class::cast)
                 .sorted(Comparator.comparing(address -> address.getAddress() instanceof Inet4Address))
                 .toList();
+    }
+
+    /**
+     * Calls this server's own health service without waiting. The first call and the first forwarded call load several
+     * hundred classes, and on a follower they would otherwise come in the middle of a failover.
+     */
+    Future<?> warmUp() {
+        InetSocketAddress bound = addresses().get(0);
+        InetSocketAddress own = bound.getAddress().isAnyLocalAddress()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort())
+                : bound;
+        ManagedChannel channel = forwarding.connect(
+                new NodeAddresses(broker.status().nodeId(), NetUtil.toSocketAddressString(own), "", true, ""),
+                loops.currentOrNext());
+        var response = HealthGrpc.newFutureStub(channel)
+                .withDeadlineAfter(WARM_UP_TIMEOUT)
+                .check(HealthCheckRequest.getDefaultInstance());
+        response.addListener(channel::shutdownNow, Runnable::run);
+        return response;
     }
 
     /** Rejects new calls, ends subscriptions, waits up to the grace period for other calls to finish, and stops. */

@@ -55,6 +55,9 @@ public class GrpcServerBean {
             throw e;
         }
         broker.status().setGrpcAddresses(server.addresses());
+        if (broker.status().cluster().isPresent()) {
+            var unused = server.warmUp();
+        }
         StartupReport.started(
                 "grpc",
                 server.addresses().stream().map(NetUtil::toSocketAddressString).collect(Collectors.joining(", ")));

@@ -73,6 +73,12 @@ class LeaderChangeTest {
     }
 
     @Test
+    void warmUpNeedsNoLeaderAndIsNotCountedAsForwarded() {
+        assertThat(node.server().warmUp()).succeedsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        assertThat(node.broker().status().counters().forwarded().calls()).isZero();
+    }
+
+    @Test
     void callWaitsForALeader() throws Exception {
         var call = beginPublish();
         assertThat(call.isDone()).isFalse();
