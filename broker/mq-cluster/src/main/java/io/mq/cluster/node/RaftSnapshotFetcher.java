@@ -183,8 +183,12 @@ final class RaftSnapshotFetcher {
                 offer.pieces().stream().mapToLong(SnapshotPiece::bytes).sum() - missingBytes,
                 shard);
         if (usableBytes() - missingBytes < data.freeBytesMin()) {
-            LOG.log(Level.INFO, "Making room for the snapshot by erasing messages that shard {0} has deleted", shard);
-            data.checkpointer().eraseDeletedBefore(snapshot, data.journal());
+            long erased = data.checkpointer().eraseDeletedBefore(snapshot, data.journal());
+            LOG.log(
+                    erased > 0 ? Level.INFO : Level.DEBUG,
+                    "Made room for the snapshot by erasing {0} bytes of messages that shard {1} has deleted",
+                    erased,
+                    shard);
         }
         for (int piece = 1; piece < offer.pieces().size(); piece++) {
             fetchPiece(sender, piece, snapshot);

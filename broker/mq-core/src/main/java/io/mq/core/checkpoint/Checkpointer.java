@@ -1,25 +1,28 @@
 package io.mq.core.checkpoint;
 
 import io.mq.core.command.LogPosition;
+import io.mq.core.file.NumberedFile;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.Logs;
+import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentErasure;
-import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +30,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Takes a shard's checkpoints, in three steps. First it fsyncs the changed segments. Then it saves the changed state in
@@ -247,7 +252,7 @@ public final class Checkpointer {
      */
     public synchronized LogPosition install(IncomingRaftSnapshot snapshot, Journal journal, RaftLog.Replica replica)
             throws IOException {
-        StateImage image = snapshot.check();
+        StateImage image = snapshot.check(state);
         AtomicBoolean isReplaced = new AtomicBoolean();
         LogPosition installed = replica.install(image.applied(), () -> {
             snapshot.accept();
@@ -274,36 +279,44 @@ public final class Checkpointer {
 
     /**
      * Frees the space of the messages that were deleted before an incoming snapshot was taken. The shard can still be
-     * opened afterwards, but those messages count as damaged until it has caught up.
+     * opened afterwards, but those messages are unreadable.
+     *
+     * @return the size of the erased segments
      */
-    public synchronized void eraseDeletedBefore(IncomingRaftSnapshot snapshot, Journal journal) throws IOException {
+    public synchronized long eraseDeletedBefore(IncomingRaftSnapshot snapshot, Journal journal) throws IOException {
         StateImage image = snapshot.image();
         try {
-            if (journal.view(applied -> applied.index() < image.applied().index() && eraseDeleted(snapshot, image))
-                    .join()) {
+            long bytes = journal.view(
+                            applied -> applied.index() < image.applied().index() ? eraseDeleted(snapshot, image) : 0L)
+                    .join();
+            if (bytes > 0) {
                 backups.values().forEach(OutgoingSnapshot::markReplaced);
             }
+            return bytes;
         } catch (CompletionException e) {
             throw new IOException("could not free the space of deleted messages: " + e.getMessage(), e.getCause());
         }
     }
 
-    /** Returns whether anything was erased. Runs while no command is being applied. */
-    private boolean eraseDeleted(IncomingRaftSnapshot snapshot, StateImage image) {
-        boolean isErased = false;
+    /** Runs while no command is being applied. */
+    private long eraseDeleted(IncomingRaftSnapshot snapshot, StateImage image) {
+        Set<String> offered =
+                snapshot.pieces().stream().map(SnapshotPiece::name).collect(Collectors.toSet());
+        long bytes = 0;
         for (PartitionId id :
                 state.catalog().topics().stream().flatMap(Topic::logs).toList()) {
             long start = image.rows(Catalog.TOPICS).containsKey(id.topicId())
                     ? image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW).start()
                     : Long.MAX_VALUE;
-            Optional<SegmentLog> log = state.logs().find(id);
-            try {
-                isErased |= log.isPresent() && SegmentErasure.eraseBefore(log.get(), start, snapshot::reuses);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            // The rest of such a segment is retained, and would be unreadable after an erased beginning.
+            Predicate<Path> isInSnapshot = file -> offered.contains(SegmentName.pieceOf(file))
+                    || image.rows(Logs.TIERED).containsKey(new Place(id, NumberedFile.numberOf(file)));
+            bytes += state.logs()
+                    .find(id)
+                    .map(log -> SegmentErasure.eraseBefore(log, start, isInSnapshot))
+                    .orElse(0L);
         }
-        return isErased;
+        return bytes;
     }
 
     /** Collects the state changes since the last checkpoint. Runs on the journal's thread. */

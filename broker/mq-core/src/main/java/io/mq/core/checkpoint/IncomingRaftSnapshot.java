@@ -151,17 +151,27 @@ public final class IncomingRaftSnapshot {
             if (piece.isImage() || damaged.contains(piece.name()) || disk.exists(file(piece))) {
                 continue;
             }
-            Path own = directory.topics().resolve(piece.name());
-            if (!disk.exists(own) && LocalCopies.isEvicted(state, image, piece)) {
+            if (isEvicted(state, image, piece)) {
                 evicted.add(piece);
             } else {
+                Path own = directory.topics().resolve(piece.name());
                 ReusedSegment.find(disk, own, pieces, i, sender).ifPresent(found -> reused.put(piece.name(), found));
             }
         }
     }
 
-    boolean reuses(Path segment) {
-        return reused.containsKey(SegmentName.pieceOf(segment));
+    private boolean isEvicted(ShardState state, StateImage image, SnapshotPiece piece) throws IOException {
+        return !disk.exists(directory.topics().resolve(piece.name())) && LocalCopies.isEvicted(state, image, piece);
+    }
+
+    /** Eviction continues during a transfer, so a long transfer would never find all of its reused files. */
+    private void skipNewlyEvicted(ShardState state, StateImage image) throws IOException {
+        for (SnapshotPiece piece : pieces) {
+            if (reused.containsKey(piece.name()) && isEvicted(state, image, piece)) {
+                reused.remove(piece.name());
+                evicted.add(piece);
+            }
+        }
     }
 
     /** Returns how many bytes have yet to be fetched. */
@@ -230,19 +240,24 @@ public final class IncomingRaftSnapshot {
     /**
      * Verifies and fsyncs all pieces (files) of the snapshot. Also fsyncs the local segments that the installation keeps.
      *
+     * @param state this node's state
      * @return the state contained in the snapshot
      * @throws CorruptFileException if a piece is corrupt; the next attempt fetches such a segment as a whole
      */
-    StateImage check() throws IOException {
+    StateImage check(ShardState state) throws IOException {
+        for (SnapshotPiece piece : pieces) {
+            if (receivedBytes(piece) != piece.bytes()) {
+                throw new IOException("%d of %d bytes of %s have arrived"
+                        .formatted(receivedBytes(piece), piece.bytes(), piece.name()));
+            }
+        }
+        StateImage image = image();
+        skipNewlyEvicted(state, image);
         CorruptFileException damage = null;
         Map<Path, Long> ends = new LinkedHashMap<>();
         List<SnapshotPiece> needed =
                 pieces.stream().filter(piece -> !evicted.contains(piece)).toList();
         for (SnapshotPiece piece : needed) {
-            if (receivedBytes(piece) != piece.bytes()) {
-                throw new IOException("%d of %d bytes of %s have arrived"
-                        .formatted(receivedBytes(piece), piece.bytes(), piece.name()));
-            }
             try {
                 if (reused.containsKey(piece.name())) {
                     ends.put(file(piece), reused.get(piece.name()).verify());
@@ -262,7 +277,6 @@ public final class IncomingRaftSnapshot {
         if (damage != null) {
             throw damage;
         }
-        StateImage image = image();
         RaftSnapshotCoverage coverage = new RaftSnapshotCoverage(image);
         ends.forEach(coverage::add);
         try {

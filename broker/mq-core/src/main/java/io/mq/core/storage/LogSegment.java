@@ -64,6 +64,9 @@ final class LogSegment {
      */
     private volatile boolean isReplaced;
 
+    /** Whether {@link SegmentErasure} has freed the file's space. */
+    private volatile boolean isErased;
+
     /** Whether the segment's batches are encrypted, or null if that has not been checked yet. */
     private volatile Boolean isEncrypted;
 
@@ -571,6 +574,14 @@ final class LogSegment {
 
     void setEncrypted(boolean value) {
         isEncrypted = value;
+    }
+
+    boolean isErased() {
+        return isErased;
+    }
+
+    void markErased() {
+        isErased = true;
     }
 
     boolean isReplaced() {

@@ -3,6 +3,8 @@ package io.mq.core.storage;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -13,35 +15,46 @@ import java.util.function.Predicate;
  */
 public final class SegmentErasure {
 
+    private static final Logger LOG = System.getLogger(SegmentErasure.class.getName());
+
     private SegmentErasure() {}
 
     /**
-     * Erases the segments that end at or before an offset. Neither a command nor a checkpoint may run meanwhile.
+     * Erases the segments that end at or before an offset, and exempts them from repair. A failure does not stop the
+     * others. Neither a command nor a checkpoint may run meanwhile.
      *
-     * @return whether anything was erased
+     * @return the size of the erased segments
      */
-    public static boolean eraseBefore(SegmentLog log, long offset, Predicate<Path> isExempt) throws IOException {
+    public static long eraseBefore(SegmentLog log, long offset, Predicate<Path> isExempt) {
         LogSegment[] segments = log.segments();
-        boolean isErased = false;
+        long bytes = 0;
         for (int i = 0; i < segments.length; i++) {
             LogSegment segment = segments[i];
-            Path file = segment.file();
             long end = i + 1 < segments.length
                     ? segments[i + 1].baseOffset()
                     : log.state().end();
-            if (end <= offset
-                    && !isExempt.test(file)
-                    && log.disk().exists(file)
-                    && log.disk().size(file) > 0) {
-                log.change(segment, () -> erase(log, segment));
-                isErased = true;
+            // An empty active segment can still receive messages that are retained.
+            if (end > offset || end == segment.baseOffset() || segment.isErased() || isExempt.test(segment.file())) {
+                continue;
+            }
+            try {
+                log.change(segment, () -> {
+                    erase(log, segment);
+                    segment.markErased();
+                });
+                bytes += segment.size();
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "Could not erase the deleted messages in {0}: {1}", segment.file(), e);
             }
         }
-        return isErased;
+        return bytes;
     }
 
     private static void erase(SegmentLog log, LogSegment segment) throws IOException {
         Disk disk = log.disk();
+        if (!disk.exists(segment.file()) || disk.size(segment.file()) == 0) {
+            return;
+        }
         if (log.isComplete(segment)) {
             try (DiskFile file = disk.open(segment.file())) {
                 file.truncate(0);

@@ -84,9 +84,9 @@ final class SegmentList {
         return isDeleted || List.of(segments).contains(segment);
     }
 
-    /** Returns false if the segment or the log has been deleted, or the segment replaced. Does not block. */
+    /** Returns false if the segment or the log has been deleted, or the segment replaced or erased. Does not block. */
     boolean isCurrent(LogSegment segment) {
-        return !isDeleted && segmentFor(segment.baseOffset()) == segment;
+        return !isDeleted && !segment.isErased() && segmentFor(segment.baseOffset()) == segment;
     }
 
     /** Changes a segment's file, which is neither deleted nor replaced in the meantime. */

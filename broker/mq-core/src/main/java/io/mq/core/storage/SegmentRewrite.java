@@ -63,7 +63,7 @@ public final class SegmentRewrite implements Closeable {
     /** An unreadable segment counts as unencrypted, because that cannot be ruled out. */
     private static boolean isPlain(SegmentLog log, LogSegment segment) {
         try {
-            return segment.size() > 0 && !segment.isEncrypted();
+            return segment.size() > 0 && !segment.isErased() && !segment.isEncrypted();
         } catch (IOException e) {
             log.damage().report(segment, e);
             return true;

@@ -34,7 +34,9 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.LogTier;
+import io.mq.core.storage.Scrubber;
 import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
@@ -308,8 +310,11 @@ class RaftSnapshotTest {
 
     /** Tiers and evicts the sender's complete segments, while the receiver lags with all of their files. */
     private List<TieredSegment> evictOnSender() throws IOException {
-        receiver.member.deliver(Integer.MAX_VALUE);
-        receiver.fixture.data().checkpoint();
+        miss(0);
+        return evictCompleteSegments();
+    }
+
+    private List<TieredSegment> evictCompleteSegments() throws IOException {
         sender.fixture
                 .data()
                 .journal()
@@ -515,13 +520,32 @@ class RaftSnapshotTest {
         assertThat(catchUp(receiver)).isEqualTo(missed);
     }
 
-    @Test
-    void segmentThatOnlyTheReceiverHasEvictedIsNotFetched() throws IOException {
+    private TieredSegment tierFirstSegment() throws IOException {
         commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
         LogTier.Pending file =
                 sender.fixture.log(topic.partition(0)).tier().pending().get(0);
         TieredSegment row = new TieredSegment(topic.partition(0), 0, file.endOffset(), file.bytes(), 0, 0, false, 0);
         commit(new AddTieredSegmentCommand(row));
+        return row;
+    }
+
+    @Test
+    void evictionDuringTheTransferDoesNotFailIt() throws IOException {
+        TieredSegment row = tierFirstSegment();
+        miss(1);
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot begun = RaftSnapshotTransfer.beginReusing(snapshot, receiver.fixture);
+            receiver.fixture.log(row.partition()).tier().evict(row);
+            receiver.fixture.data().checkpoint();
+
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, begun, random));
+        }
+        assertThat(receiver.fixture.log(row.partition()).tier().findEvicted(0)).contains(row);
+    }
+
+    @Test
+    void segmentThatOnlyTheReceiverHasEvictedIsNotFetched() throws IOException {
+        TieredSegment row = tierFirstSegment();
         miss(1);
         receiver.fixture.log(row.partition()).tier().evict(row);
         long missed = miss(1);
@@ -538,6 +562,90 @@ class RaftSnapshotTest {
         long segmentBytes = receiver.fixture.log(topic.partition(0)).sizeInBytes();
         receiver.disk.setCapacity(receiver.disk.usedBytes() + segmentBytes / 4);
         assertThat(catchUp(receiver)).isLessThanOrEqualTo(missed);
+        assertCaughtUp(receiver);
+    }
+
+    private void eraseAndAbandon() throws IOException {
+        try (OutgoingSnapshot snapshot = open()) {
+            IncomingRaftSnapshot begun = RaftSnapshotTransfer.beginReusing(snapshot, receiver.fixture);
+            receiver.fixture
+                    .data()
+                    .checkpointer()
+                    .eraseDeletedBefore(begun, receiver.fixture.data().journal());
+        }
+    }
+
+    private List<DamagedSegment> scrubReceiver() {
+        new Scrubber(() -> List.of(receiver.fixture.log(topic.partition(0)))).advance(Long.MAX_VALUE);
+        return receiver.fixture.data().damagedSegments().all();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void segmentThatWillHoldRetainedMessagesIsNotErased(boolean isTiered) throws IOException {
+        miss(20);
+        if (isTiered) {
+            evictCompleteSegments();
+        } else {
+            receiver.fixture.directory().diverged().advanceTo(1);
+        }
+        commit(new AdvanceLogStartCommand(topic.partition(0), 61));
+        eraseAndAbandon();
+
+        receiver.member.deliver(Integer.MAX_VALUE);
+        receiver.fixture.data().checkpoint();
+        receiver.fixture.close();
+        receiver = new Node(log, receiver.disk, receiver.store.load());
+
+        assertThat(received().get(0)).startsWith("missed1.");
+        assertThat(scrubReceiver()).isEmpty();
+    }
+
+    @Test
+    void erasedSegmentsAreNotRepaired() throws IOException {
+        miss(45);
+        commit(new AdvanceLogStartCommand(topic.partition(0), 90));
+        eraseAndAbandon();
+        assertThat(scrubReceiver()).isEmpty();
+        assertThat(SegmentRewrite.plainBytes(receiver.fixture.log(topic.partition(0))))
+                .isZero();
+
+        receiver.fixture.close();
+        receiver = new Node(log, receiver.disk, receiver.store.load());
+        assertThat(scrubReceiver()).isNotEmpty();
+        eraseAndAbandon();
+        assertThat(scrubReceiver()).isEmpty();
+    }
+
+    @Test
+    void emptyActiveSegmentIsStillRepairedAfterAnErasure() throws IOException {
+        commit(new AdvanceLogStartCommand(topic.partition(0), 60));
+        miss(0);
+        commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
+        eraseAndAbandon();
+        publish("later", 1);
+        miss(0);
+
+        receiver.disk.flipBit(receiver.segments().get(0), 8 * 200);
+
+        assertThat(scrubReceiver()).hasSize(1);
+    }
+
+    @Test
+    void segmentThatCannotBeErasedDoesNotStopTheOthers() throws IOException {
+        Topic large = topic;
+        Topic small = create("a");
+        topic = small;
+        publish("m", 10);
+        topic = large;
+        miss(20);
+        commit(new DeleteTopicCommand(small.id()));
+        commit(new AdvanceLogStartCommand(topic.partition(0), 59));
+        // The replacement of the small topic's active segment does not fit.
+        receiver.disk.setCapacity(receiver.disk.usedBytes() + 1000);
+
+        catchUp(receiver);
+
         assertCaughtUp(receiver);
     }
 
