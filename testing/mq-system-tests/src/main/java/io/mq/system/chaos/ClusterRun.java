@@ -302,7 +302,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 .with("mq.limits.message-bytes-max", "1MiB")
                 .with("mq.storage.free-bytes-min", "0")
                 // Without a low limit, no restarted node would need a Raft snapshot. Releases reject the setting.
-                .with(released.isPresent() ? Map.of() : Map.of("mq.cluster.catch-up-bytes-max", "1MiB"))
+                .with(released.isPresent() ? Map.of() : Map.of("mq.cluster.catch-up-bytes-max", shards + "MiB"))
                 .with(settings);
     }
 

@@ -1,5 +1,7 @@
 package io.mq.client.internal.connection;
 
+import java.util.List;
+import java.util.Collections;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Leader;
@@ -16,7 +18,7 @@ import java.util.Set;
 
 /**
  * Discovers the shard leaders and follows leader changes, through a {@code WatchLeader} stream to one server. If that
- * server stops responding, the watch moves to the next configured server.
+ * server stops responding or is cut off from a leader, the watch moves to the next configured server.
  *
  * <p>Confined to the event loop.
  */
@@ -35,7 +37,15 @@ public final class LeaderWatch {
     private static final Set<Code> NON_RETRYABLE_CODES =
             Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
-    private final ManagedChannel bootstrap;
+    /**
+ * How long a server may take to name all leaders. This is longer than an election. The time doubles with each move,
+ * because a shard may really have no leader, and a move restarts streams.
+ */
+ private static final Duration LEADERS_WAIT_FIRST = Duration.ofSeconds(3);
+
+ private static final Duration LEADERS_WAIT_MAX = Duration.ofSeconds(48);
+
+ private final ManagedChannel bootstrap;
     private final CallOptions options;
     private final ClientLoop loop;
     private final Backoff backoff;
@@ -46,7 +56,8 @@ public final class LeaderWatch {
     private Watching current;
 
     private ClientLoop.Timer timer = () -> {};
-    private boolean hasStarted;
+    private Duration leadersWait = LEADERS_WAIT_FIRST;
+ private boolean hasStarted;
 
     /**
      * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #onAuthenticated} is
@@ -97,10 +108,11 @@ public final class LeaderWatch {
         }
     }
 
-    private void onHeartbeatTimeout() {
+    private void moveToNextServer() {
+ timer.cancel();
         Watching old = current;
         current = null;
-        old.call.cancel("the server stopped sending heartbeats", null);
+        old.call.cancel("the server does not report the leaders", null);
         order.skipFirst();
         routes.reconnectBootstrap();
         call();
@@ -121,7 +133,34 @@ public final class LeaderWatch {
 
         private boolean hasReceivedUpdate;
 
-        void start() {
+ /** Runs while the server has not named all leaders. Null otherwise. */
+ private ClientLoop.Timer leadersTimer;
+
+ private void awaitLeaders() {
+ if (leadersTimer == null) {
+ leadersTimer = loop.after(leadersWait, this::onLeadersTimeout);
+ }
+ }
+
+ private void onLeadersTimeout() {
+ if (this == current && !isClosed && order.hasAlternatives()) {
+ leadersWait = Collections.min(List.of(leadersWait.multipliedBy(2), LEADERS_WAIT_MAX));
+ moveToNextServer();
+ }
+ }
+
+ private void checkLeaders(Leader leader) {
+ if (leader.getNodeId().isEmpty() || leader.getOthersList().stream().anyMatch(shard -> shard.getNodeId().isEmpty())) {
+ awaitLeaders();
+ } else if (leadersTimer != null) {
+ leadersTimer.cancel();
+ leadersTimer = null;
+ leadersWait = LEADERS_WAIT_FIRST;
+ }
+ }
+
+ void start() {
+ awaitLeaders();
             call.start(this, new Metadata());
             call.request(1);
             call.sendMessage(WatchLeaderRequest.getDefaultInstance());
@@ -139,9 +178,10 @@ public final class LeaderWatch {
             Duration nextWithin = Times.of(leader.getNextWithin());
             if (!nextWithin.isZero()) {
                 timer = loop.after(
-                        nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::onHeartbeatTimeout);
+                        nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::moveToNextServer);
             }
-            routes.updateLeaders(leader);
+            checkLeaders(leader);
+ routes.updateLeaders(leader);
             call.request(1);
         }
 
