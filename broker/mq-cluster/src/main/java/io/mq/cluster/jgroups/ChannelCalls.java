@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -85,6 +86,9 @@ final class ChannelCalls {
     /** The members of the current JGroups view, which is the list of reachable nodes. */
     private volatile List<Address> members = List.of();
 
+    /** The nodes outside the view that have sent nothing since a request to them timed out. */
+    private final Set<Address> silent = ConcurrentHashMap.newKeySet();
+
     private record Pending(Address to, CompletableFuture<byte[]> answer) {}
 
     /** @param executors selects the executor that handles a request; it may reject tasks */
@@ -114,9 +118,14 @@ final class ChannelCalls {
 
     /**
      * Like {@link #call}, but the recipient handles these requests in the order sent, and their size is not limited.
+     *
+     * <p>JGroups keeps a message until it is acknowledged, even after the call has timed out. A silent node therefore
+     * gets only an empty request, which it rejects once it is reachable again.
      */
     CompletableFuture<byte[]> callOrdered(Address to, byte[] request, Duration timeout) {
-        return call(to, ORDERED_REQUEST, request, timeout);
+        return silent.contains(to)
+                ? call(to, REQUEST, new byte[0], timeout)
+                : call(to, ORDERED_REQUEST, request, timeout);
     }
 
     private CompletableFuture<byte[]> call(Address to, byte kind, byte[] request, Duration timeout) {
@@ -141,10 +150,15 @@ final class ChannelCalls {
         }
         return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException
-                                ? new IOException("%s did not respond within %d ms".formatted(to, timeout.toMillis()))
-                                : failure))
+                        failure instanceof TimeoutException ? timedOut(to, timeout) : failure))
                 .whenComplete((bytes, failure) -> pending.remove(requestId));
+    }
+
+    private IOException timedOut(Address to, Duration timeout) {
+        if (!members.contains(to)) {
+            silent.add(to);
+        }
+        return new IOException("%s did not respond within %d ms".formatted(to, timeout.toMillis()));
     }
 
     private void send(Address to, byte kind, long requestId, byte[] content) throws Exception {
@@ -165,6 +179,7 @@ final class ChannelCalls {
                     message.getSrc());
             return;
         }
+        silent.remove(message.getSrc());
         ByteBuffer framed = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
         byte kind = framed.get();
         long requestId = framed.getLong();
@@ -226,6 +241,7 @@ final class ChannelCalls {
         List<Address> gone =
                 members.stream().filter(member -> !present.contains(member)).toList();
         members = List.copyOf(present);
+        silent.clear();
         pending.values().stream()
                 .filter(pendingRequest -> gone.contains(pendingRequest.to()))
                 .forEach(pendingRequest -> pendingRequest.answer().completeExceptionally(unreachableError()));

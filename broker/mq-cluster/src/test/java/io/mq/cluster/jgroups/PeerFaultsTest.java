@@ -156,6 +156,31 @@ class PeerFaultsTest {
     }
 
     @Test
+    void proposalsDoNotPileUpForASilentNodeOutsideTheView() throws Exception {
+        JChannel channel = connect(0, addresses.subList(0, 1), Optional.empty());
+        ChannelCalls calls = calls(channel);
+        byte[] proposal = new byte[1000];
+        List<Message> sent = new ArrayList<>();
+        channel.getProtocolStack().insertProtocolAtTop(new Protocol() {
+            @Override
+            public Object down(Message message) {
+                return message.getLength() > proposal.length && sent.add(message);
+            }
+        });
+        Address leader = UUID.randomUUID();
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(calls.callOrdered(leader, proposal, Duration.ZERO)).failsWithin(SOON);
+        }
+        assertThat(sent).hasSize(1);
+
+        byte[] response = ByteBuffer.allocate(1 + Long.BYTES).put((byte) 2).array();
+        calls.received(new BytesMessage(channel.getAddress(), response).setSrc(leader));
+        assertThat(calls.callOrdered(leader, proposal, Duration.ZERO)).failsWithin(SOON);
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
     void seedsAreResolvedAgainAndTheLatecomerIsLastInTheView() throws Exception {
         connect(0, addresses.subList(0, 2), Optional.empty());
         connect(1, addresses.subList(0, 2), Optional.empty());
