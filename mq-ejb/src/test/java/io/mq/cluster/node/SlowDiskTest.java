@@ -37,7 +37,17 @@ class SlowDiskTest {
 
             DiskProbe probe = slow.status().startDiskProbe(Duration.ofMillis(300));
             try {
+                // While no node takes over, the calls that only this node can serve need the other shards too.
+                cluster.refuseRequests(request ->
+                        request instanceof NodeRequest.HandOver || request instanceof NodeRequest.StartElection);
                 disk.shut();
+                await().atMost(SOON).until(() -> slow.leaderships().stream().allMatch(Leadership::isLagging));
+                await().atMost(SOON).untilAsserted(() -> {
+                    if (slow.leaderships().stream().anyMatch(Leadership::isLeading)) {
+                        assertThat(slow.caughtUp()).succeedsWithin(SOON);
+                    }
+                });
+                cluster.refuseRequests(request -> false);
                 await().atMost(SOON)
                         .until(() -> slow.leaderships().stream()
                                 .allMatch(shard ->
@@ -47,6 +57,7 @@ class SlowDiskTest {
                 assertThat(slow.status().health().problems()).anyMatch(text -> text.contains("an fsync has taken"));
                 assertThat(slow.router().route(Operation.MESSAGES).isLeading()).isFalse();
                 assertThat(slow.router().servesFetchSessions()).isFalse();
+                await().atMost(SOON).untilAsserted(() -> assertThat(slow.caughtUp()).failsWithin(SOON));
                 cluster.publish("the others go on");
                 assertThat(List.of(other.cluster().drain("n3"), other.cluster().remove("n3")))
                         .allSatisfy(refused -> assertThat(refused)

@@ -213,7 +213,8 @@ final class ClusterMaintenance {
             shard.step(self, members, others, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
         }
         boolean isLagging = shards.stream().anyMatch(ReplicaMaintenance::isLagging);
-        shards.forEach(shard -> shard.setNodeLagging(isLagging));
+        boolean leadsAnyShard = shards.stream().anyMatch(ReplicaMaintenance::isLeading);
+        shards.forEach(shard -> shard.setNodeLagging(isLagging, leadsAnyShard));
         isKeepingUp = !disk.isHung() && shards.stream().allMatch(ReplicaMaintenance::isFit);
         boolean isMember = current.standing() == Standing.MEMBER;
         removal.step(self, members, shardsWithoutLeader(open, isMember));

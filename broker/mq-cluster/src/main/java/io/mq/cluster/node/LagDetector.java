@@ -51,7 +51,8 @@ final class LagDetector {
                     peerId,
                     leader.get().state().shards().get(shard),
                     leader.get().askedNanos());
-        } else if (status.isLeading() || status.leader().isEmpty()) {
+        } else if (status.isLeading() || status.leader().isEmpty() || status.end().index() >= awaitedIndex) {
+            // The replica's own log decides if the leader sends entries but cannot be polled.
             isBehind = false;
             awaitedIndex = -1;
         }
@@ -70,7 +71,7 @@ final class LagDetector {
 
     private void compareLog(String peerId, ShardStatus atLeader, long nanos) {
         long stored = atLeader.storedIndex(peerId);
-        if (stored >= atLeader.majorityIndex()) {
+        if (stored >= atLeader.majorityIndex() || !atLeader.replicas().contains(peerId)) {
             isBehind = false;
             awaitedIndex = -1;
         } else if (awaitedIndex < 0 || stored >= awaitedIndex) {
@@ -84,6 +85,10 @@ final class LagDetector {
 
     private boolean isOverdue(long nanos) {
         return nanos - awaitedNanos >= BEHIND_MAX.toNanos();
+    }
+
+    boolean isBehind() {
+        return isBehind;
     }
 
     Optional<String> whyLagging() {

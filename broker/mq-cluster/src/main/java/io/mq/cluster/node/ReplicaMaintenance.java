@@ -198,10 +198,19 @@ final class ReplicaMaintenance {
         return isStalled || lag.whyLagging().isPresent();
     }
 
-    /** Stops or resumes serving clients from this replica while another node leads. */
-    void setNodeLagging(boolean isLagging) {
+    boolean isLeading() {
+        return components.leadership().isLeading();
+    }
+
+    /**
+     * Stops or resumes serving clients from this replica while another node leads.
+     *
+     * @param leadsAnyShard whether some calls can be served only by this node. They need the other shards too, so the
+     *     node keeps proposing to those whose entries it applies.
+     */
+    void setNodeLagging(boolean isLagging, boolean leadsAnyShard) {
         components.leadership().setLagging(isLagging);
-        components.replica().setLagging(isLagging);
+        components.replica().setLagging(leadsAnyShard ? isStalled || lag.isBehind() : isLagging);
     }
 
     private Optional<ShardStatus> closed(String why) {

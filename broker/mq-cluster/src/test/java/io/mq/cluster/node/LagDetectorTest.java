@@ -92,6 +92,27 @@ class LagDetectorTest {
     }
 
     @Test
+    void replicaRecoversByItsOwnLogIfItCannotPollTheLeader() {
+        assertThat(lagsAt(0, atLeader(100, 100, 0))).isFalse();
+        assertThat(lagsAt(SECONDS, atLeader(100, 100, 0))).isTrue();
+        assertThat(lags(List.of())).isTrue();
+
+        detector.step("n3.1", atLeader(100, 100, 100).withLeaderOf(OWN), List.of());
+
+        assertThat(detector.whyLagging()).isEmpty();
+    }
+
+    @Test
+    void replicaThatIsStillJoiningDoesNotLag() {
+        NodeState leader = NodeInfos.state(atLeader(100, 100, 100), Duration.ZERO);
+        for (long nanos : List.of(0L, LagDetector.BEHIND_MAX.toNanos())) {
+            detector.step("n4.1", OWN, List.of(new Sample("n1.1", leader, nanos, FsyncLatency.NONE)));
+        }
+
+        assertThat(detector.whyLagging()).isEmpty();
+    }
+
+    @Test
     void replicaThatIsAlwaysSlightlyBehindDoesNotLag() {
         assertThat(IntStream.range(0, 3 * SECONDS))
                 .noneMatch(second -> lagsAt(second, atLeader(second + 2, second + 2, second)));
