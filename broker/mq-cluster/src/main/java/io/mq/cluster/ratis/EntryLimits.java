@@ -49,9 +49,12 @@ final class EntryLimits {
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(fileEntry));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf(fileEntry + FRAME_BYTES));
         // The remaining limits are only thresholds and allocate no memory.
-        Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Math.max(FILE_ENTRY_BYTES_MAX, fileEntry)));
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + OVERHEAD_BYTES));
+        // Ratis holds the log's lock while it waits for space in the write queue, so a hung disk would block all readers
+        // of the log. The limits on a leader's pending requests and a follower's unfinished appends bound the queue.
+        Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
+        Log.setQueueElementLimit(properties, Integer.MAX_VALUE);
     }
 
     /** Returns the size of the largest proposal that fits into a Ratis segment file. */
