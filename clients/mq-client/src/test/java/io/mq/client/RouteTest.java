@@ -209,16 +209,16 @@ class RouteTest {
     }
 
     @Test
- void switchesToNextServerWhenTheFirstIsCutOffFromTheLeader() {
- secondLeaderService.setLeader(third.address());
- try (Producer producer = client.producer(TOPIC)) {
- await().until(() -> third.calls(PUBLISH) == 1);
- send(producer, 0, 10);
- }
- assertStored(10);
- }
+    void switchesToNextServerWhenTheFirstIsCutOffFromTheLeader() {
+        secondLeaderService.setLeader(third.address());
+        try (Producer producer = client.producer(TOPIC)) {
+            await().until(() -> third.calls(PUBLISH) == 1);
+            send(producer, 0, 10);
+        }
+        assertStored(10);
+    }
 
- @Test
+    @Test
     void streamsUseBootstrapServerWhileThereIsNoLeader() {
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 10);

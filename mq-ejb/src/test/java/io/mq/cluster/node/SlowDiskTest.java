@@ -57,7 +57,8 @@ class SlowDiskTest {
                 assertThat(slow.status().health().problems()).anyMatch(text -> text.contains("an fsync has taken"));
                 assertThat(slow.router().route(Operation.MESSAGES).isLeading()).isFalse();
                 assertThat(slow.router().servesFetchSessions()).isFalse();
-                await().atMost(SOON).untilAsserted(() -> assertThat(slow.caughtUp()).failsWithin(SOON));
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(slow.caughtUp()).failsWithin(SOON));
                 cluster.publish("the others go on");
                 assertThat(List.of(other.cluster().drain("n3"), other.cluster().remove("n3")))
                         .allSatisfy(refused -> assertThat(refused)

@@ -229,7 +229,8 @@ final class ClusterMaintenance {
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
                 .toList();
         connect(replicaNodes);
-        coordinator.setBalancing(!disk.wasRecentlySlow());
+        coordinator.setBalancing(!disk.wasRecentlySlow()
+                && others.stream().allMatch(other -> other.state().reachesAll()));
         coordinator.step(self.nodeId(), replicaNodes, open);
         voters.step(self.nodeId(), replicaNodes, open);
     }
@@ -316,6 +317,10 @@ final class ClusterMaintenance {
 
     boolean isMember() {
         return identity.filter(known -> known.standing() == Standing.MEMBER).isPresent();
+    }
+
+    boolean reachesAll() {
+        return peerStates.reachesAll();
     }
 
     boolean isKeepingUp() {

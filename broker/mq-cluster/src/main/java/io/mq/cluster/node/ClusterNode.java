@@ -437,7 +437,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                     current == null ? problems() : current.health().problems(),
                     shardStates(),
                     Optional.ofNullable(current).map(node -> node.fsyncLatency().worst()),
-                    maintenance != null && maintenance.isKeepingUp());
+                    maintenance != null && maintenance.isKeepingUp(),
+                    maintenance != null && maintenance.reachesAll());
         }
 
         @Override

@@ -6,9 +6,11 @@ import io.mq.core.file.FsyncLatency;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Decides whether this node's replica of a shard lags, because its disk is slow or its log is behind. Both are measured
+ * Decides whether this node's replica of a shard lags, because its disk is slow, its log is behind, or it is cut
+ * off from the leader. All are measured
  * against a majority of the voters. A lagging replica is therefore one that the shard can do without, and no replica
  * lags if all are equally slow.
  *
@@ -19,6 +21,9 @@ final class LagDetector {
     /** How long a replica may lack an entry that a majority has. Far longer than a burst of load delays it. */
     static final Duration BEHIND_MAX = Duration.ofSeconds(10);
 
+    /** How long only other voters may hear from the leader. Longer than it takes to poll them after an election. */
+    static final Duration CUT_OFF_MAX = Duration.ofSeconds(2);
+
     /** Another disk counts as faster if even its worst recent fsync was this many times faster. */
     private static final int FASTER_FACTOR = 4;
 
@@ -27,10 +32,17 @@ final class LagDetector {
     private static final String BEHIND =
             "the replica of shard %s is over %d s behind the others, so this node forwards its clients' calls; if it does not catch up, check its disk and the network to its Raft port";
 
+    private static final String CUT_OFF =
+            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach its Raft port, and that they run mq 0.5.0 or newer if its address has changed";
+
     private final String shard;
 
     private boolean hasSlowDisk;
     private boolean isBehind;
+    private boolean isCutOff;
+
+    /** Since when other voters report a leader that this replica does not know. */
+    private OptionalLong unheardNanos = OptionalLong.empty();
 
     /** An entry that a majority had at {@link #awaitedNanos} and this replica lacked. Negative if there is none. */
     private long awaitedIndex = -1;
@@ -45,17 +57,40 @@ final class LagDetector {
     void step(String peerId, ShardStatus status, List<Sample> others) {
         hasSlowDisk = status.isMajority(
                 others.stream().filter(this::hasFasterDisk).map(Sample::peerId).toList());
+        checkContact(peerId, status, others);
         Optional<Sample> leader = PeerStates.ofLeader(others, shard, status.term());
         if (leader.isPresent()) {
             compareLog(
                     peerId,
                     leader.get().state().shards().get(shard),
                     leader.get().askedNanos());
-        } else if (status.isLeading() || status.leader().isEmpty() || status.end().index() >= awaitedIndex) {
+        } else if (status.isLeading()
+                || status.leader().isEmpty()
+                || status.end().index() >= awaitedIndex) {
             // The replica's own log decides if the leader sends entries but cannot be polled.
             isBehind = false;
             awaitedIndex = -1;
         }
+    }
+
+    /** Asks the followers too, because a network partition that separates two nodes also blocks their polls. */
+    private void checkContact(String peerId, ShardStatus status, List<Sample> others) {
+        OptionalLong reported = others.stream()
+                .filter(other -> status.leader().isEmpty()
+                        && status.voters().contains(other.peerId())
+                        && other.state().isKeepingUp())
+                .filter(other -> other.state()
+                        .shard(shard)
+                        .filter(theirs -> theirs.replicas().contains(peerId))
+                        .flatMap(ShardStatus::leader)
+                        .filter(leader -> !leader.equals(peerId))
+                        .isPresent())
+                .mapToLong(Sample::askedNanos)
+                .max();
+        if (reported.isEmpty() || unheardNanos.isEmpty()) {
+            unheardNanos = reported;
+        }
+        isCutOff = reported.isPresent() && reported.getAsLong() - unheardNanos.getAsLong() >= CUT_OFF_MAX.toNanos();
     }
 
     /** A disk that was found slow is judged by its worst recent fsync, so that one fast fsync does not clear it. */
@@ -88,12 +123,15 @@ final class LagDetector {
     }
 
     boolean isBehind() {
-        return isBehind;
+        return isBehind || isCutOff;
     }
 
     Optional<String> whyLagging() {
         if (hasSlowDisk) {
             return Optional.of(SLOW_DISK);
+        }
+        if (isCutOff) {
+            return Optional.of(CUT_OFF.formatted(shard));
         }
         return isBehind ? Optional.of(BEHIND.formatted(shard, BEHIND_MAX.toSeconds())) : Optional.empty();
     }

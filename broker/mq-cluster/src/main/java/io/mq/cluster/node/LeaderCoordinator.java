@@ -78,7 +78,10 @@ final class LeaderCoordinator {
         this.nanoClock = nanoClock;
     }
 
-    /** Sets whether healthy leaders may be moved. On slow disks that is not worth it, because each vote needs an fsync. */
+    /**
+     * Sets whether healthy leaders may be moved. That is not worth it on slow disks, where each vote takes long. If two
+     * nodes cannot reach each other, a leader on one would cut off the other.
+     */
     void setBalancing(boolean balancing) {
         isBalancing = balancing;
     }

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param shards the status of each of the node's replicas, by shard name
  * @param worstFsync the node's longest recent fsync; empty for an old version
  * @param isKeepingUp whether the node's replicas run and do not lag; true for an old version
+ * @param reachesAll whether all members of its view respond to the node; true for an old version
  */
 record NodeState(
         String version,
@@ -33,7 +34,8 @@ record NodeState(
         List<String> problems,
         Map<String, ShardStatus> shards,
         Optional<Duration> worstFsync,
-        boolean isKeepingUp) {
+        boolean isKeepingUp,
+        boolean reachesAll) {
 
     Optional<ShardStatus> shard(String name) {
         return Optional.ofNullable(shards.get(name));
@@ -59,6 +61,7 @@ record NodeState(
                     resources.get().writeTo(out);
                     out.writeLong(worstFsync.orElseThrow().toNanos());
                     out.writeBoolean(isKeepingUp);
+                    out.writeBoolean(reachesAll);
                 }
             }
         });
@@ -83,6 +86,8 @@ record NodeState(
         Optional<Duration> worstFsync =
                 in.available() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(in.readLong()));
         boolean isKeepingUp = in.available() == 0 || in.readBoolean();
-        return new NodeState(version, usableDiskBytes, delivery, resources, problems, shards, worstFsync, isKeepingUp);
+        boolean reachesAll = in.available() == 0 || in.readBoolean();
+        return new NodeState(
+                version, usableDiskBytes, delivery, resources, problems, shards, worstFsync, isKeepingUp, reachesAll);
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * Polls the other nodes' states in the background. They tell this node what its own replicas cannot: Ratis learns of a
  * new leader only after it has fsynced the new term, and a follower does not know how far the others have come.
  *
- * <p>Confined to one thread, and never waits for a response.
+ * <p>Confined to one thread, except for {@link #reachesAll}. Never waits for a response.
  */
 final class PeerStates {
 
@@ -43,6 +43,7 @@ final class PeerStates {
     private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
 
     private long polledNanos;
+    private volatile boolean reachesAll;
 
     PeerStates(Peers peers, LongSupplier nanoClock) {
         this.peers = peers;
@@ -62,7 +63,16 @@ final class PeerStates {
         }
         samples.keySet().retainAll(members.stream().map(NodeInfo::peerId).toList());
         samples.values().removeIf(sample -> now - sample.askedNanos > LIFETIME.toNanos());
+        reachesAll = samples.values().stream()
+                        .filter(sample -> now - sample.askedNanos < 2 * INTERVAL.toNanos())
+                        .count()
+                >= members.size() - 1;
         return List.copyOf(samples.values());
+    }
+
+    /** Returns whether all other members have responded to one of the last two polls. */
+    boolean reachesAll() {
+        return reachesAll;
     }
 
     private CompletableFuture<Void> ask(NodeInfo node, long now, FsyncLatency ownDisk) {

@@ -52,8 +52,6 @@ final class ReplicaMaintenance {
     private static final String CATCHING_UP =
             "this node is catching up on messages that were published while it was offline";
 
-    private static final String NO_RAFT_TRAFFIC =
-            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach the Raft port, %s, and that they run mq 0.5.0 or newer if this address has changed";
     private static final String STALLED =
             "the replica of shard %s has stalled: it has applied entry %d and does not store or apply the entries after it; the node's log has a thread dump; check the disk, and restart the node if this persists";
 
@@ -183,7 +181,7 @@ final class ReplicaMaintenance {
                 .flatMap(leader -> leader.state().shard(shard()));
         // A replica with a stalled disk cannot learn the new leader from Ratis, but must point its clients there.
         ShardStatus known = isLagging() ? atLeader.map(status::withLeaderOf).orElse(status) : status;
-        updateAvailability(self, members, known, atLeader.isPresent());
+        updateAvailability(self, members, known);
         updateLeader(self, members, known);
         long now = nanoClock.getAsLong();
         if (isFit() || known.roleOf(self.peerId()) != Role.LEADER) {
@@ -302,19 +300,15 @@ final class ReplicaMaintenance {
         }
     }
 
-    /** @param isLedElsewhere whether another node reports that it leads the shard */
-    private void updateAvailability(NodeInfo self, List<NodeInfo> members, ShardStatus status, boolean isLedElsewhere)
-            throws IOException {
+    private void updateAvailability(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
         Availability next = Availability.REPLICA_DOWN;
         if (whyUnfit.isPresent()) {
             problem = whyUnfit.get();
         } else if (status.leader().isEmpty() && !status.voters().isEmpty()) {
             List<String> reachable = members.stream().map(NodeInfo::peerId).toList();
-            problem = isLedElsewhere
-                    ? NO_RAFT_TRAFFIC.formatted(shard(), self.raftAddress())
-                    : "shard %s: %s".formatted(shard(), whyNoLeader(status, reachable));
+            problem = "shard %s: %s".formatted(shard(), whyNoLeader(status, reachable));
             // A replica that has just started must catch up first, unless no leader can be elected.
-            if (!isLedElsewhere && (isUpToDate || !status.isMajority(reachable))) {
+            if (isUpToDate || !status.isMajority(reachable)) {
                 next = Availability.SHARD_DOWN;
             }
         } else if (status.leader().isEmpty() || !status.replicas().contains(self.peerId())) {

@@ -51,7 +51,8 @@ final class EntryLimits {
         // The remaining limits are only thresholds and allocate no memory.
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + OVERHEAD_BYTES));
-        // Ratis holds the log's lock while it waits for space in the write queue, so a hung disk would block all readers
+        // Ratis holds the log's lock while it waits for space in the write queue, so a hung disk would block all
+        // readers
         // of the log. The limits on a leader's pending requests and a follower's unfinished appends bound the queue.
         Log.setQueueByteLimit(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
         Log.setQueueElementLimit(properties, Integer.MAX_VALUE);

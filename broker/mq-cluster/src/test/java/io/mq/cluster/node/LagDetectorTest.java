@@ -119,6 +119,27 @@ class LagDetectorTest {
     }
 
     @Test
+    void replicaLagsWhileOnlyOtherVotersHearFromTheLeader() {
+        ShardStatus leaderless =
+                new ShardStatus(false, 1, Optional.empty(), OWN.voters(), Set.of(), true, OWN.end(), Map.of());
+        long limit = LagDetector.CUT_OFF_MAX.toNanos();
+
+        assertThat(lagsBesideN2(leaderless, OWN, 0)).isFalse();
+        assertThat(lagsBesideN2(leaderless, OWN, limit)).isTrue();
+        assertThat(lagsBesideN2(OWN, OWN, 2 * limit)).isFalse();
+        assertThat(lagsBesideN2(leaderless, OWN, 3 * limit)).isFalse();
+        assertThat(lagsBesideN2(leaderless, leaderless, 4 * limit)).isFalse();
+    }
+
+    private boolean lagsBesideN2(ShardStatus own, ShardStatus atN2, long nanos) {
+        detector.step(
+                "n3.1",
+                own,
+                List.of(new Sample("n2.1", NodeInfos.state(atN2, Duration.ZERO), nanos, FsyncLatency.NONE)));
+        return detector.whyLagging().isPresent();
+    }
+
+    @Test
     void entriesThatOnlyTheLeaderHasAreNoLag() {
         assertThat(IntStream.range(0, 3 * SECONDS)).noneMatch(second -> lagsAt(second, atLeader(100, 7, 7)));
     }

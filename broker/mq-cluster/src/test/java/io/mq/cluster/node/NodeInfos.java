@@ -24,6 +24,7 @@ public final class NodeInfos {
                 List.of(),
                 Map.of("0", shard),
                 Optional.of(worstFsync),
+                true,
                 true);
     }
 

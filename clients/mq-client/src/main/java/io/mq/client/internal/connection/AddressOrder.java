@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class AddressOrder {
 
     private final AtomicInteger skipped = new AtomicInteger();
- private volatile int count;
+    private volatile int count;
 
- /** Returns whether the client has been given several servers. */
- boolean hasAlternatives() {
- return count > 1;
- }
+    /** Returns whether the client has been given several servers. */
+    boolean hasAlternatives() {
+        return count > 1;
+    }
 
     /** Moves the first server to the end of the order. */
     void skipFirst() {
@@ -28,7 +28,7 @@ public final class AddressOrder {
 
     public <T> List<T> of(List<T> listed) {
         count = listed.size();
- List<T> ordered = new ArrayList<>(listed);
+        List<T> ordered = new ArrayList<>(listed);
         Collections.rotate(ordered, -(skipped.get() % listed.size()));
         return ordered;
     }

@@ -1,7 +1,5 @@
 package io.mq.client.internal.connection;
 
-import java.util.List;
-import java.util.Collections;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Leader;
@@ -14,6 +12,8 @@ import io.mq.shaded.io.grpc.Status;
 import io.mq.shaded.io.grpc.Status.Code;
 import io.mq.shaded.proto.AdminServiceGrpc;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -38,14 +38,14 @@ public final class LeaderWatch {
             Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
     /**
- * How long a server may take to name all leaders. This is longer than an election. The time doubles with each move,
- * because a shard may really have no leader, and a move restarts streams.
- */
- private static final Duration LEADERS_WAIT_FIRST = Duration.ofSeconds(3);
+     * How long a server may take to name all leaders. This is longer than an election. The time doubles with each move,
+     * because a shard may really have no leader, and a move restarts streams.
+     */
+    private static final Duration LEADERS_WAIT_FIRST = Duration.ofSeconds(3);
 
- private static final Duration LEADERS_WAIT_MAX = Duration.ofSeconds(48);
+    private static final Duration LEADERS_WAIT_MAX = Duration.ofSeconds(48);
 
- private final ManagedChannel bootstrap;
+    private final ManagedChannel bootstrap;
     private final CallOptions options;
     private final ClientLoop loop;
     private final Backoff backoff;
@@ -57,7 +57,7 @@ public final class LeaderWatch {
 
     private ClientLoop.Timer timer = () -> {};
     private Duration leadersWait = LEADERS_WAIT_FIRST;
- private boolean hasStarted;
+    private boolean hasStarted;
 
     /**
      * Whether the server rejected the watch's credentials. The watch then stays stopped until {@link #onAuthenticated} is
@@ -109,7 +109,7 @@ public final class LeaderWatch {
     }
 
     private void moveToNextServer() {
- timer.cancel();
+        timer.cancel();
         Watching old = current;
         current = null;
         old.call.cancel("the server does not report the leaders", null);
@@ -133,34 +133,36 @@ public final class LeaderWatch {
 
         private boolean hasReceivedUpdate;
 
- /** Runs while the server has not named all leaders. Null otherwise. */
- private ClientLoop.Timer leadersTimer;
+        /** Runs while the server has not named all leaders. Null otherwise. */
+        private ClientLoop.Timer leadersTimer;
 
- private void awaitLeaders() {
- if (leadersTimer == null) {
- leadersTimer = loop.after(leadersWait, this::onLeadersTimeout);
- }
- }
+        private void awaitLeaders() {
+            if (leadersTimer == null) {
+                leadersTimer = loop.after(leadersWait, this::onLeadersTimeout);
+            }
+        }
 
- private void onLeadersTimeout() {
- if (this == current && !isClosed && order.hasAlternatives()) {
- leadersWait = Collections.min(List.of(leadersWait.multipliedBy(2), LEADERS_WAIT_MAX));
- moveToNextServer();
- }
- }
+        private void onLeadersTimeout() {
+            if (this == current && !isClosed && order.hasAlternatives()) {
+                leadersWait = Collections.min(List.of(leadersWait.multipliedBy(2), LEADERS_WAIT_MAX));
+                moveToNextServer();
+            }
+        }
 
- private void checkLeaders(Leader leader) {
- if (leader.getNodeId().isEmpty() || leader.getOthersList().stream().anyMatch(shard -> shard.getNodeId().isEmpty())) {
- awaitLeaders();
- } else if (leadersTimer != null) {
- leadersTimer.cancel();
- leadersTimer = null;
- leadersWait = LEADERS_WAIT_FIRST;
- }
- }
+        private void checkLeaders(Leader leader) {
+            if (leader.getNodeId().isEmpty()
+                    || leader.getOthersList().stream()
+                            .anyMatch(shard -> shard.getNodeId().isEmpty())) {
+                awaitLeaders();
+            } else if (leadersTimer != null) {
+                leadersTimer.cancel();
+                leadersTimer = null;
+                leadersWait = LEADERS_WAIT_FIRST;
+            }
+        }
 
- void start() {
- awaitLeaders();
+        void start() {
+            awaitLeaders();
             call.start(this, new Metadata());
             call.request(1);
             call.sendMessage(WatchLeaderRequest.getDefaultInstance());
@@ -177,11 +179,10 @@ public final class LeaderWatch {
             backoff.reset();
             Duration nextWithin = Times.of(leader.getNextWithin());
             if (!nextWithin.isZero()) {
-                timer = loop.after(
-                        nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::moveToNextServer);
+                timer = loop.after(nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::moveToNextServer);
             }
             checkLeaders(leader);
- routes.updateLeaders(leader);
+            routes.updateLeaders(leader);
             call.request(1);
         }
 
