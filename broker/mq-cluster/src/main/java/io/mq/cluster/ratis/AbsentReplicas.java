@@ -48,7 +48,8 @@ final class AbsentReplicas {
         }
     }
 
-    private record Lag(long commitIndex, long sinceNanos) {}
+    /** @param isGivenUp whether entries that the replica lacks have been released */
+    private record Lag(long commitIndex, long sinceNanos, boolean isGivenUp) {}
 
     private final String shard;
     private final LongSupplier nanoClock;
@@ -77,15 +78,22 @@ final class AbsentReplicas {
         long through = checkpoint;
         for (Map.Entry<String, Long> replica : commitIndexes.entrySet()) {
             long index = replica.getValue();
-            if (index >= checkpoint || limits.diskBytes() == 0) {
+            if (index >= checkpoint) {
                 continue;
             }
-            Lag lag = lags.computeIfAbsent(replica.getKey(), any -> new Lag(index, now));
+            Lag lag = lags.computeIfAbsent(replica.getKey(), any -> new Lag(index, now, false));
+            if (lag.isGivenUp || limits.diskBytes() == 0) {
+                lags.put(replica.getKey(), new Lag(index, now, true));
+                continue;
+            }
             // For a replica that has only just fallen behind, the size includes entries that this purge removes.
             if (index >= previousCheckpoint
                     || (size.isWithin(limits) && now - lag.sinceNanos <= ABSENCE_MAX.toNanos())) {
                 through = Math.min(through, index);
-            } else if (index >= releasedIndex) {
+                continue;
+            }
+            lags.put(replica.getKey(), new Lag(index, now, true));
+            if (index >= releasedIndex) {
                 LOG.log(
                         Level.INFO,
                         "Shard {0} stops keeping {1} Raft log entries ({2} bytes) for {3}, which may need a Raft snapshot",

@@ -49,6 +49,14 @@ class AbsentReplicasTest {
         assertThat(release(300, 150, SMALL)).isEqualTo(150);
     }
 
+    @ParameterizedTest
+    @CsvSource({"40", "-1"})
+    void purgedLogDoesNotGrowAgainUntilTheReplicaMakesProgress(long index) {
+        assertThat(release(100, index, new LogSize(40_000, 0, 0))).isEqualTo(100);
+        assertThat(release(200, index, SMALL)).isEqualTo(200);
+        assertThat(release(300, 250, SMALL)).isEqualTo(250);
+    }
+
     @Test
     void fullDiskKeepsNothing() {
         assertThat(release(100, 100, SMALL)).isEqualTo(100);
