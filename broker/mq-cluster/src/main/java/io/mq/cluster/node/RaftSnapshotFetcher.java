@@ -7,17 +7,25 @@ import io.mq.core.checkpoint.SnapshotPiece;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.journal.RaftLog.Replica;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +65,14 @@ final class RaftSnapshotFetcher {
     /** The leader retries at once, so an older failure means that the replica no longer needs a snapshot. */
     private static final Duration FAILURE_SHOWN = Duration.ofSeconds(10);
 
+    /** Well below the minute after which a sender of any version closes a snapshot that is not read. */
+    private static final Duration KEEP_OPEN_INTERVAL = Duration.ofSeconds(10);
+
+    /** Keeps the retries of a fetch from downloading the same corrupt objects all the time. */
+    private static final int EVICTION_PAUSE_FACTOR = 10;
+
+    private static final Duration EVICTION_PAUSE_MAX = Duration.ofMinutes(1);
+
     private record Failure(String cause, long nanos, boolean isRepeated) {}
 
     private final Supplier<Peers> peers;
@@ -71,8 +87,15 @@ final class RaftSnapshotFetcher {
     private final AtomicInteger pending = new AtomicInteger();
     private volatile Optional<Failure> lastFailure = Optional.empty();
 
-    /** When the rate limit allows the next read. Confined to the fetching thread. */
+    private final AtomicBoolean mayHaveLeftovers = new AtomicBoolean(true);
+    private volatile long keptOpenNanos;
+
+    /** When the rate limit allows the next read. Confined to the fetching thread, as are the fields below. */
     private long nextReadNanos;
+
+    private long nextEvictionNanos;
+    private long appliedAtLastFetch = -1;
+    private final Map<SegmentFile, OptionalLong> verified = new HashMap<>();
 
     /** @param peers supplies the connection to the other nodes; not called before the first fetch */
     RaftSnapshotFetcher(
@@ -89,6 +112,8 @@ final class RaftSnapshotFetcher {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoClock = nanoClock;
         this.nextReadNanos = nanoClock.getAsLong();
+        this.nextEvictionNanos = nextReadNanos;
+        this.keptOpenNanos = nextReadNanos;
     }
 
     /**
@@ -109,6 +134,7 @@ final class RaftSnapshotFetcher {
     private LogPosition fetchCounted(String nodeId, Replica replica) {
         try {
             LogPosition position = fetchNow(nodeId, replica);
+            verified.clear();
             installed.incrementAndGet();
             lastFailure = Optional.empty();
             return position;
@@ -118,6 +144,43 @@ final class RaftSnapshotFetcher {
             LOG.log(Level.WARNING, "Could not install the snapshot from node {0}: {1}", nodeId, e.getMessage());
             throw new CompletionException(e);
         }
+    }
+
+    /**
+     * Has the files of an abandoned fetch deleted once the replica has caught up. Call this periodically. Does not block.
+     *
+     * @param threads the executor that runs the fetches
+     */
+    void deleteLeftovers(Callable<Boolean> isUpToDate, Executor threads) {
+        if (!mayHaveLeftovers.getAndSet(false)) {
+            return;
+        }
+        threads.execute(() -> {
+            if (!hasCaughtUp(isUpToDate)) {
+                mayHaveLeftovers.set(true);
+                return;
+            }
+            verified.clear();
+            try {
+                IncomingRaftSnapshot.discard(directory);
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "Could not delete an abandoned Raft snapshot; the next start tries again", e);
+            }
+        });
+    }
+
+    private boolean hasCaughtUp(Callable<Boolean> isUpToDate) {
+        try {
+            // Between two attempts, an outdated commit index of the leader can make the replica seem up to date.
+            return !isFetching() && isUpToDate.call() && appliedIndex() > appliedAtLastFetch;
+        } catch (Exception e) {
+            LOG.log(Level.DEBUG, "The replica is not available", e);
+            return false;
+        }
+    }
+
+    private long appliedIndex() {
+        return data.journal().view(LogPosition::index).join();
     }
 
     /** Returns the cause while fetches keep failing. */
@@ -151,8 +214,11 @@ final class RaftSnapshotFetcher {
     }
 
     private LogPosition install(String nodeId, RaftSnapshotOffer offer, Replica replica) throws IOException {
+        appliedAtLastFetch = appliedIndex();
+        mayHaveLeftovers.set(true);
         for (int attempt = 1; ; attempt++) {
             IncomingRaftSnapshot snapshot = IncomingRaftSnapshot.begin(directory, offer.pieces(), offer.damaged());
+            snapshot.onProgress(() -> keepOpen(nodeId, offer));
             try {
                 fetchMissing(nodeId, offer, snapshot);
                 return data.install(snapshot, replica);
@@ -173,7 +239,7 @@ final class RaftSnapshotFetcher {
         Sender sender = (piece, offset, bytesMax) ->
                 read(nodeId, new NodeRequest.ReadSnapshot(shard, offer.snapshot(), piece, offset, bytesMax));
         fetchPiece(sender, 0, snapshot);
-        snapshot.reuse(data.state(), sender);
+        snapshot.reuse(data.state(), sender, verified);
         long missingBytes = snapshot.missingBytes();
         LOG.log(
                 Level.INFO,
@@ -189,9 +255,42 @@ final class RaftSnapshotFetcher {
                     "Made room for the snapshot by erasing {0} bytes of messages that shard {1} has deleted",
                     erased,
                     shard);
+            evictEarly(snapshot.evictedBySender(), () -> {
+                keepOpen(nodeId, offer);
+                return usableBytes() - missingBytes < data.freeBytesMin();
+            });
         }
         for (int piece = 1; piece < offer.pieces().size(); piece++) {
             fetchPiece(sender, piece, snapshot);
+        }
+    }
+
+    private void evictEarly(List<TieredSegment> rows, ShardData.Need isNeeded) {
+        long startNanos = nanoClock.getAsLong();
+        if (rows.isEmpty() || startNanos - nextEvictionNanos < 0) {
+            return;
+        }
+        try {
+            data.earlyEviction().evict(rows, isNeeded);
+        } catch (IOException e) {
+            // The snapshot may fit anyway.
+            LOG.log(Level.WARNING, "Could not evict tiered segments of shard {0}: {1}", shard, e.getMessage());
+        }
+        long now = nanoClock.getAsLong();
+        nextEvictionNanos = now + Math.min(EVICTION_PAUSE_MAX.toNanos(), EVICTION_PAUSE_FACTOR * (now - startNanos));
+    }
+
+    /**
+     * Keeps the sender from closing the snapshot, and purging the entries after it, during local work. A timer would
+     * also do so while this node's disk hangs. Thread-safe.
+     */
+    private void keepOpen(String nodeId, RaftSnapshotOffer offer) {
+        long now = nanoClock.getAsLong();
+        if (now - keptOpenNanos >= KEEP_OPEN_INTERVAL.toNanos()) {
+            keptOpenNanos = now;
+            // A repeated read at offset 0 would report damage.
+            NodeRequest read = new NodeRequest.ReadSnapshot(shard, offer.snapshot(), 0, 1, 1);
+            var unused = peers.get().ask(nodeId, read.encoded(), READ_TIMEOUT);
         }
     }
 

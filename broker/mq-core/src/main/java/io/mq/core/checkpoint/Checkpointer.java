@@ -6,6 +6,7 @@ import io.mq.core.journal.Journal;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.Logs;
@@ -15,6 +16,7 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentErasure;
+import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
@@ -264,7 +266,7 @@ public final class Checkpointer {
             isReplaced.set(true);
         });
         if (!isReplaced.get()) {
-            snapshot.discard();
+            IncomingRaftSnapshot.discard(directory);
             return installed;
         }
         unsaved = null;
@@ -296,6 +298,12 @@ public final class Checkpointer {
         } catch (CompletionException e) {
             throw new IOException("could not free the space of deleted messages: " + e.getMessage(), e.getCause());
         }
+    }
+
+    /** Frees the space of a local copy whose object this node has verified, even if the state lacks the row so far. */
+    public synchronized void eraseCopy(SegmentLog log, TieredSegment row) throws IOException {
+        backups.values().forEach(OutgoingSnapshot::markReplaced);
+        SegmentErasure.eraseCopy(log, row);
     }
 
     /** Runs while no command is being applied. */

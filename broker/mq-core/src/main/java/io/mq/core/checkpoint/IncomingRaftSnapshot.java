@@ -4,6 +4,7 @@ import io.mq.core.file.CheckedFile;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.SegmentName;
@@ -15,11 +16,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -64,6 +67,8 @@ public final class IncomingRaftSnapshot {
 
     /** The pieces that this node reads from the object store instead. */
     private final Set<SnapshotPiece> evicted = new HashSet<>();
+
+    private Runnable onProgress = () -> {};
 
     /** The node that offers the snapshot. */
     @FunctionalInterface
@@ -140,8 +145,9 @@ public final class IncomingRaftSnapshot {
      * Counts what this node already has as received. Call this once the state image, which is piece 0, has arrived.
      *
      * @param state this node's state
+     * @param verified the end offsets of the local files that earlier attempts have verified; this call adds to it
      */
-    public void reuse(ShardState state, Sender sender) throws IOException {
+    public void reuse(ShardState state, Sender sender, Map<SegmentFile, OptionalLong> verified) throws IOException {
         if (directory.diverged().read() > 0) {
             return;
         }
@@ -155,7 +161,8 @@ public final class IncomingRaftSnapshot {
                 evicted.add(piece);
             } else {
                 Path own = directory.topics().resolve(piece.name());
-                ReusedSegment.find(disk, own, pieces, i, sender).ifPresent(found -> reused.put(piece.name(), found));
+                ReusedSegment.find(disk, own, pieces, i, sender, verified)
+                        .ifPresent(found -> reused.put(piece.name(), found));
             }
         }
     }
@@ -172,6 +179,18 @@ public final class IncomingRaftSnapshot {
                 evicted.add(piece);
             }
         }
+    }
+
+    /** Returns the tiered segments that the sender has evicted and this node has not, oldest first. */
+    public List<TieredSegment> evictedBySender() throws IOException {
+        return LocalCopies.findTiered(directory, image(), pieces).values().stream()
+                .sorted(Comparator.comparingLong(TieredSegment::maxTimeMillis))
+                .toList();
+    }
+
+    /** Sets a listener that runs for each piece of the final verification. It must not block. */
+    public void onProgress(Runnable listener) {
+        onProgress = listener;
     }
 
     /** Returns how many bytes have yet to be fetched. */
@@ -258,6 +277,7 @@ public final class IncomingRaftSnapshot {
         List<SnapshotPiece> needed =
                 pieces.stream().filter(piece -> !evicted.contains(piece)).toList();
         for (SnapshotPiece piece : needed) {
+            onProgress.run();
             try {
                 if (reused.containsKey(piece.name())) {
                     ends.put(file(piece), reused.get(piece.name()).verify());
@@ -296,6 +316,7 @@ public final class IncomingRaftSnapshot {
                 .map(name -> name.substring(0, name.lastIndexOf('/')))
                 .distinct()
                 .toList()) {
+            onProgress.run();
             // The directory entries of segments that no checkpoint covers may not be durable yet.
             Path own = directory.topics().resolve(partition);
             disk.forceDirectory(own.getParent());
@@ -332,9 +353,11 @@ public final class IncomingRaftSnapshot {
         stageKept(directory);
     }
 
-    /** Deletes the received files without installing them. */
-    void discard() throws IOException {
-        disk.deleteTree(root);
+    /** Deletes the received files unless they have been accepted. No transfer may be running. */
+    public static void discard(ShardDirectory directory) throws IOException {
+        if (!isAccepted(directory)) {
+            directory.deleteTree(directory.incoming());
+        }
     }
 
     StateImage image() throws IOException {

@@ -15,7 +15,9 @@ import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -80,23 +82,32 @@ final class LocalCopies {
      */
     static List<String> forceTiered(ShardDirectory directory, StateImage image, List<SnapshotPiece> pieces)
             throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path own : findTiered(directory, image, pieces).keySet()) {
+            try (DiskFile file = directory.disk().open(own)) {
+                file.force();
+            }
+            names.add(SegmentName.pieceOf(own));
+        }
+        return names;
+    }
+
+    /** Returns this node's copies of the tiered segments that are not among the pieces. */
+    static Map<Path, TieredSegment> findTiered(ShardDirectory directory, StateImage image, List<SnapshotPiece> pieces)
+            throws IOException {
         Disk disk = directory.disk();
         Set<String> offered = pieces.stream().map(SnapshotPiece::name).collect(Collectors.toSet());
-        List<String> names = new ArrayList<>();
+        Map<Path, TieredSegment> copies = new LinkedHashMap<>();
         for (TieredSegment row : image.rows(Logs.TIERED).values()) {
             Topic topic = image.rows(Catalog.TOPICS).get(row.partition().topicId());
             if (topic == null) {
                 continue;
             }
             Path own = directory.partition(topic, row.partition()).resolve(NumberedFile.name(row.baseOffset(), SUFFIX));
-            String name = SegmentName.pieceOf(own);
-            if (!offered.contains(name) && disk.exists(own) && disk.size(own) > 0) {
-                try (DiskFile file = disk.open(own)) {
-                    file.force();
-                }
-                names.add(name);
+            if (!offered.contains(SegmentName.pieceOf(own)) && disk.exists(own) && disk.size(own) > 0) {
+                copies.put(own, row);
             }
         }
-        return names;
+        return copies;
     }
 }

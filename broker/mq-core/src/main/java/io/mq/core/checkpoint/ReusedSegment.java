@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -39,7 +40,12 @@ final class ReusedSegment {
 
     /** Returns empty if the piece must be fetched as a whole. Throws only if the sender fails. */
     static Optional<ReusedSegment> find(
-            Disk disk, Path file, List<SnapshotPiece> pieces, int piece, IncomingRaftSnapshot.Sender sender)
+            Disk disk,
+            Path file,
+            List<SnapshotPiece> pieces,
+            int piece,
+            IncomingRaftSnapshot.Sender sender,
+            Map<SegmentFile, OptionalLong> verified)
             throws IOException {
         long offered = pieces.get(piece).bytes();
         if (!disk.exists(file) || offered < RecordBatch.HEADER_BYTES) {
@@ -62,7 +68,10 @@ final class ReusedSegment {
                 return size < offered ? Optional.of(new ReusedSegment(disk, file, size)) : Optional.empty();
             }
             ReusedSegment whole = new ReusedSegment(disk, file, offered);
+            SegmentFile version = new SegmentFile(file, size);
+            whole.end = verified.getOrDefault(version, OptionalLong.empty());
             Path next = file.resolveSibling(NumberedFile.name(whole.verify(), ".log"));
+            verified.put(version, whole.end);
             // If only one node has encrypted the segment so far, the sizes cannot show that the file is complete.
             boolean isComplete = isSameFormat
                     || (piece + 1 < pieces.size()

@@ -133,6 +133,15 @@ public final class LogTier {
     public void add(TieredSegment segment) {
         byBaseOffset.put(segment.baseOffset(), segment);
         addBytes(segment, segment.bytes());
+        if (hasErasedCopy(segment)) {
+            evict(segment);
+        }
+    }
+
+    /** An erased file is never repaired, so it must not stay and pass for a copy. */
+    private boolean hasErasedCopy(TieredSegment segment) {
+        LogSegment local = log.segmentFor(segment.baseOffset());
+        return local.baseOffset() == segment.baseOffset() && local.isErased();
     }
 
     /** Removes and returns the segments that end at or before the log start offset. */
@@ -255,7 +264,9 @@ public final class LogTier {
 
     /** Keeps a segment's local copy, if no checkpoint has deleted it yet. */
     public void cancelEviction(TieredSegment segment) {
-        evicted.remove(segment);
+        if (!hasErasedCopy(segment)) {
+            evicted.remove(segment);
+        }
     }
 
     public boolean hasPendingEviction() {

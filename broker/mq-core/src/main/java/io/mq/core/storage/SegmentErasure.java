@@ -2,6 +2,8 @@ package io.mq.core.storage;
 
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.message.TieredSegment;
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -10,8 +12,8 @@ import java.nio.file.Path;
 import java.util.function.Predicate;
 
 /**
- * Frees the space of segments whose deletion is committed, on a replica that has not applied it. The files stay,
- * because the replica's checkpoint refers to them.
+ * Frees the space of segments whose deletion or upload is committed, on a replica that has not applied it. The files
+ * stay, because the replica's checkpoint refers to them.
  */
 public final class SegmentErasure {
 
@@ -48,6 +50,32 @@ public final class SegmentErasure {
             }
         }
         return bytes;
+    }
+
+    /** Returns whether a log has a copy of a tiered segment that takes space, and to which no replay writes. */
+    public static boolean hasErasableCopy(SegmentLog log, TieredSegment row) {
+        LogSegment copy = log.segmentFor(row.baseOffset());
+        return !row.isSkipped()
+                && copy.baseOffset() == row.baseOffset()
+                && log.endOf(copy) <= row.endOffset()
+                && log.isComplete(copy)
+                && copy.size() > 0;
+    }
+
+    /** Erases an {@linkplain #hasErasableCopy erasable} copy. The caller must have verified the object. */
+    public static void eraseCopy(SegmentLog log, TieredSegment row) throws IOException {
+        LogSegment copy = log.segmentFor(row.baseOffset());
+        if (copy.baseOffset() != row.baseOffset()) {
+            // A checkpoint has deleted it during the verification.
+            return;
+        }
+        Action erasure = () -> {
+            erase(log, copy);
+            copy.markErased();
+            copy.resize(0);
+        };
+        log.storage().damaged().whileOpen(() -> log.change(copy, erasure));
+        log.tier().findRow(row.baseOffset()).ifPresent(log.tier()::evict);
     }
 
     private static void erase(SegmentLog log, LogSegment segment) throws IOException {

@@ -4,6 +4,7 @@ import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.random.RandomGenerator;
 
 /** Transfers a snapshot from one replica to another in the same process. */
@@ -29,7 +30,7 @@ public final class RaftSnapshotTransfer {
         };
         IncomingRaftSnapshot received = IncomingRaftSnapshot.begin(receiver.directory(), sent.pieces());
         received.append(0, sender.read(0, 0, (int) sent.image().bytes()));
-        received.reuse(receiver.data().state(), sender);
+        received.reuse(receiver.data().state(), sender, new HashMap<>());
         return received;
     }
 

@@ -15,6 +15,7 @@ import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.RaftLog;
+import io.mq.core.message.TieredSegment;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.part.StateListener;
@@ -28,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -56,6 +58,24 @@ public final class ShardData implements Closeable {
     private final RecoverySummary recovery;
     private final Keyring keyring;
     private final AtomicBoolean needsReserve = new AtomicBoolean();
+    private volatile EarlyEviction earlyEviction = (rows, isNeeded) -> {};
+
+    /** Frees the local copies of segments that an incoming Raft snapshot shows as tiered. */
+    @FunctionalInterface
+    public interface EarlyEviction {
+        /**
+         * Erases each copy after verifying its object. Blocks on the object store.
+         *
+         * @param isNeeded asked before each segment, on any thread
+         */
+        void evict(List<TieredSegment> rows, Need isNeeded) throws IOException;
+    }
+
+    /** Tells whether more space is needed. */
+    @FunctionalInterface
+    public interface Need {
+        boolean test() throws IOException;
+    }
 
     /**
      * A shard's dependencies on its environment.
@@ -212,6 +232,14 @@ public final class ShardData implements Closeable {
     /** Returns whether {@link #requestReserve} was called since the last call of this method. */
     public boolean takeReserveRequest() {
         return needsReserve.getAndSet(false);
+    }
+
+    public EarlyEviction earlyEviction() {
+        return earlyEviction;
+    }
+
+    public void setEarlyEviction(EarlyEviction eviction) {
+        earlyEviction = eviction;
     }
 
     public DamagedSegments damagedSegments() {

@@ -2,10 +2,17 @@ package io.mq.core.broker.tier;
 
 import io.mq.core.backup.Progress;
 import io.mq.core.backup.Transfers;
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Topic;
+import io.mq.core.storage.SegmentErasure;
+import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.Action;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -14,13 +21,13 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.function.LongSupplier;
 
 /**
  * Chooses the local copies that this node's next checkpoint deletes: those older than their topic's local retention,
  * and the oldest of the others if the disk runs low. A copy goes only after this node has read its whole object back.
- * Only one thread at a time may use it.
+ * Only one thread at a time may call {@link #evictDue}.
  */
 final class SegmentEvictor {
 
@@ -30,34 +37,31 @@ final class SegmentEvictor {
     private final Shards shards;
     private final TierStore store;
     private final TierAudit audit;
-    private final LongSupplier missingDiskBytes;
     private final InstantSource clock;
 
     private record Candidate(TieredLog log, TieredSegment segment, Iterator<TieredSegment> later) {}
 
-    /** @param missingDiskBytes how much more disk space should be free; negative if there is enough */
-    SegmentEvictor(
-            Shards shards, TierStore store, TierAudit audit, LongSupplier missingDiskBytes, InstantSource clock) {
+    SegmentEvictor(Shards shards, TierStore store, TierAudit audit, InstantSource clock) {
         this.shards = shards;
         this.store = store;
         this.audit = audit;
-        this.missingDiskBytes = missingDiskBytes;
         this.clock = clock;
     }
 
-    void evictDue(Progress progress) throws IOException {
+    /** @param missingDiskBytes how much more disk space should be free; negative if there is enough */
+    void evictDue(long missingDiskBytes, Progress progress) throws IOException {
         if (store.hasHistory()) {
-            Transfers.forEach(due(), candidate -> {
-                evict(candidate.log, candidate.segment);
+            Transfers.forEach(due(missingDiskBytes), candidate -> {
+                evict(candidate.log, candidate.segment, () -> candidate.log.tier().evict(candidate.segment));
                 progress.advance(candidate.segment.bytes());
             });
         }
     }
 
-    private List<Candidate> due() {
+    private List<Candidate> due(long missingDiskBytes) {
         PriorityQueue<Candidate> oldestFirst =
                 new PriorityQueue<>(Comparator.comparingLong(candidate -> candidate.segment.maxTimeMillis()));
-        long missingBytes = Math.max(0, missingDiskBytes.getAsLong());
+        long missingBytes = Math.max(0, missingDiskBytes);
         for (TieredLog log : TieredLog.all(shards)) {
             missingBytes -= log.tier().pendingEvictionBytes();
             addNext(
@@ -87,14 +91,28 @@ final class SegmentEvictor {
         }
     }
 
-    private void evict(TieredLog log, TieredSegment segment) throws IOException {
+    /** Implements {@link ShardData.EarlyEviction}. */
+    void evictEarly(Shard shard, List<TieredSegment> rows, ShardData.Need isNeeded) throws IOException {
+        Transfers.forEach(rows, row -> {
+            PartitionId id = row.partition();
+            Optional<Topic> topic = shard.state().catalog().find(id.topicId());
+            Optional<SegmentLog> log =
+                    shard.state().logs().find(id).filter(found -> SegmentErasure.hasErasableCopy(found, row));
+            if (topic.isPresent() && log.isPresent() && isNeeded.test()) {
+                Action erasure = () -> shard.data().checkpointer().eraseCopy(log.get(), row);
+                evict(new TieredLog(shard, topic.get(), id, log.get()), row, erasure);
+            }
+        });
+    }
+
+    private void evict(TieredLog log, TieredSegment segment, Action removal) throws IOException {
         Deletion deletion = Deletion.inStore(
                 DeletionReason.VERIFIED_COPY,
                 "the local copy of offsets %d to %d of %s"
                         .formatted(segment.baseOffset(), segment.endOffset() - 1, log));
         if (shards.deletions().findHold(deletion).isEmpty()
                 && audit.tryVerify(segment)
-                && shards.deletions().tryRun(deletion, () -> log.tier().evict(segment))) {
+                && shards.deletions().tryRun(deletion, removal)) {
             log.shard().data().checkpointer().requestCheckpoint();
         }
     }

@@ -32,6 +32,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -68,7 +69,7 @@ public final class Tiering implements Closeable, CopySearch {
     /** The object store, and the checks of it that tiered storage shares with snapshots. */
     public record CheckedStore(ObjectStore objects, TierAudit audit, TierRepair repair, StoreWriters writers) {}
 
-    private record Connected(TierStore store, CheckedStore checked, SegmentCache cache) {}
+    private record Connected(TierStore store, CheckedStore checked, SegmentCache cache, SegmentEvictor evictor) {}
 
     private interface LongAction {
         void run(Progress progress) throws IOException;
@@ -115,7 +116,15 @@ public final class Tiering implements Closeable, CopySearch {
                 cacheThread,
                 pool("mq-tier-download", SegmentCache.DOWNLOADS_MAX));
         shards.all().forEach(shard -> shard.state().logs().readTieredThrough(cache));
-        return new Connected(store, new CheckedStore(objects, audit, repair, writers), cache);
+        SegmentEvictor evictor = new SegmentEvictor(shards, store, audit, platform.clock());
+        for (Shard shard : shards.all()) {
+            shard.data().setEarlyEviction((rows, isNeeded) -> {
+                // The periodic check, which would find another writer, waits until this node has caught up.
+                writers.readMarkers();
+                evictor.evictEarly(shard, rows, isNeeded);
+            });
+        }
+        return new Connected(store, new CheckedStore(objects, audit, repair, writers), cache, evictor);
     }
 
     public Optional<CheckedStore> store() {
@@ -145,14 +154,9 @@ public final class Tiering implements Closeable, CopySearch {
                 config.keyring.masterKeyId().isPresent(),
                 onDamage,
                 uploading);
-        SegmentEvictor evictor = new SegmentEvictor(
-                shards,
-                parts.store,
-                parts.checked.audit,
-                () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes(),
-                platform.clock());
+        LongSupplier missingBytes = () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes();
         uploading.repeatWithBackoff(scheduler("mq-tier-uploader"), INTERVAL, uploader::uploadAll);
-        repeatLong(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", evictor::evictDue);
+        repeatLong(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", progress -> parts.evictor.evictDue(missingBytes.getAsLong(), progress));
         repeat(maintenance, "tiered storage is stuck", parts.store::requireResponsive);
         addTask("tiered storage cannot download").repeat(maintenance, INTERVAL, parts.checked.audit::requireNoSuspects);
         repeat(auditThread, "tiered storage failed its check", () -> checkIfDue(parts));
