@@ -26,6 +26,8 @@ final class DeletionRule extends ArchCondition<JavaCodeUnit> {
             "TopicPropagator.deleteIfDeletedInCatalog",
             // Renames a manifest, by a copy and a deletion.
             "SnapshotRepository.publish",
+            // Drops a file that has already been erased.
+            "LogTier.add",
             // Replaces empty markers.
             "StoreWriters.mark");
 
@@ -54,6 +56,7 @@ final class DeletionRule extends ArchCondition<JavaCodeUnit> {
             case "<init>" -> owner.getSimpleName().matches(COMMANDS);
             case "delete" -> owner.isAssignableTo(ObjectStore.class);
             case "evict" -> owner.isEquivalentTo(LogTier.class);
+            case "eraseCopy" -> true;
             default -> false;
         };
     }
