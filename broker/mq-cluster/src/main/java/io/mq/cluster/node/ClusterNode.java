@@ -339,6 +339,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         try {
             maintenance.step(isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
             shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
+            shardComponents.forEach(each -> each.fetcher().deleteLeftovers(each.replica()::isUpToDate, snapshots));
         } catch (IOException | RuntimeException e) {
             maintenance.failed(e);
         }
