@@ -40,8 +40,8 @@ public final class FaultGenerator {
     /** The fsync time of a disk that is too slow for a leader. */
     public static final Duration SLOW_FSYNC = Duration.ofSeconds(2);
 
-    /** An fsync time at which a transaction across shards still commits within the workload's leases of 3 s. */
-    private static final Duration MODERATE_FSYNC = Duration.ofMillis(150);
+    /** Just above the default of {@code mq.storage.slow-fsync}, so that every node considers stepping aside. */
+    private static final Duration MODERATE_FSYNC = Duration.ofMillis(1100);
 
     /** Longer than the 5 s between two leadership transfers, so that bouncing would show. */
     private static final Duration ALL_DISKS_SLOW = Duration.ofSeconds(8);

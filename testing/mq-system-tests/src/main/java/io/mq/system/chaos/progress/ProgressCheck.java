@@ -82,8 +82,12 @@ public final class ProgressCheck implements Closeable {
         }
         activities.addAll(probes.publishes);
         activities.addAll(probes.deliveries);
-        activities.addAll(probes.transactions);
-        activities.add(new Activity("the workload's consumers", consumer));
+        // With all disks slow, a few commits in a row outlast the workload's leases and a transaction's time to
+        // prepare.
+        if (fault.kind() != FaultKind.SLOW_DISK_ALL) {
+            activities.addAll(probes.transactions);
+            activities.add(new Activity("the workload's consumers", consumer));
+        }
         return activities.stream().map(Activity::clock).toList();
     }
 
@@ -143,8 +147,9 @@ public final class ProgressCheck implements Closeable {
                 longest(probes.publishes, now), longest(probes.deliveries, now), longest(probes.transactions, now));
     }
 
-    private static long longest(List<Activity> activities, long nowNanos) {
-        return activities.stream()
+    private long longest(List<Activity> some, long nowNanos) {
+        return some.stream()
+                .filter(activities::contains)
                 .mapToLong(activity -> activity.clock().longestMillisAt(nowNanos))
                 .max()
                 .orElse(0);
