@@ -233,7 +233,13 @@ class ArchitectureTest {
     /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */
     private static ArchRule mayDependOn(String from, String... to) {
         String[] allowed = Stream.concat(
-                        Stream.of("java..", "javax.crypto..", "io.mq.batch..", pattern("memory"), pattern(from)),
+                        Stream.of(
+                                "java..",
+                                "javax.crypto..",
+                                "javax.management",
+                                "io.mq.batch..",
+                                pattern("memory"),
+                                pattern(from)),
                         Stream.of(to).map(ArchitectureTest::pattern))
                 .toArray(String[]::new);
         return classes()

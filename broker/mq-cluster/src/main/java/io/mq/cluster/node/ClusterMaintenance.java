@@ -210,7 +210,8 @@ final class ClusterMaintenance {
         List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         Map<String, ShardStatus> open = new TreeMap<>();
         for (ReplicaMaintenance shard : shards) {
-            shard.step(self, members, others, current.standing()).ifPresent(status -> open.put(shard.shard(), status));
+            shard.step(self, members, others, disk, current.standing())
+                    .ifPresent(status -> open.put(shard.shard(), status));
         }
         boolean isLagging = shards.stream().anyMatch(ReplicaMaintenance::isLagging);
         boolean leadsAnyShard = shards.stream().anyMatch(ReplicaMaintenance::isLeading);

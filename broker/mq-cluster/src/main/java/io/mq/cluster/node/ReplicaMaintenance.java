@@ -8,6 +8,7 @@ import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.Deadlines;
+import io.mq.core.file.FsyncLatency;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -151,7 +152,8 @@ final class ReplicaMaintenance {
      * @param others the states of the other members
      * @return the shard's status as this node knows it, or empty if the Raft log is closed
      */
-    Optional<ShardStatus> step(NodeInfo self, List<NodeInfo> members, List<Sample> others, Standing standing)
+    Optional<ShardStatus> step(
+            NodeInfo self, List<NodeInfo> members, List<Sample> others, FsyncLatency disk, Standing standing)
             throws IOException {
         if (fullDisk.step()) {
             isUpToDate = false;
@@ -173,7 +175,7 @@ final class ReplicaMaintenance {
             components.clocks().sawLeader(shard(), status.replicas().equals(Set.of(self.peerId())));
         }
         components.checksums().step(self, members, status.replicas());
-        Optional<String> whyStalled = whyStalled();
+        Optional<String> whyStalled = whyStalled(disk);
         isStalled = whyStalled.isPresent();
         lag.step(self.peerId(), status, others);
         whyUnfit = whyStalled.or(components.checksums()::whyDiverged).or(lag::whyLagging);
@@ -223,11 +225,15 @@ final class ReplicaMaintenance {
         return whyUnfit.isEmpty();
     }
 
-    private Optional<String> whyStalled() throws IOException {
+    private Optional<String> whyStalled(FsyncLatency disk) throws IOException {
         Progress progress = components.replica().progress();
         // A replica applies no entries while it fetches a snapshot, so do not report that as a stall.
         if (!stall.isStalled(progress) || isFetchingSnapshot()) {
             return Optional.empty();
+        }
+        if (disk.wasRecentlySlow()) {
+            // The cause is known, so neither a thread dump nor a restart would help.
+            return Optional.of("this node's replicas have stalled, because they wait for the disk");
         }
         String why = STALLED.formatted(shard(), progress.appliedIndex());
         if (!why.equals(problem)) {

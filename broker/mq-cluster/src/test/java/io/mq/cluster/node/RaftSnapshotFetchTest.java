@@ -190,7 +190,10 @@ class RaftSnapshotFetchTest {
     private void assertReadable(long offset) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
-                .until(() -> !receiver.fixture.log(partition).read(new LogCursor(offset), 1).isEmpty());
+                .until(() -> !receiver.fixture
+                        .log(partition)
+                        .read(new LogCursor(offset), 1)
+                        .isEmpty());
     }
 
     @Test

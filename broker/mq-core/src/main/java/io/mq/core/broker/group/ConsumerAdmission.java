@@ -74,7 +74,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         if (fetchServing.shard().isEmpty()) {
             return unless(
                     areReplicasCurrent(),
-                    "this node is not in contact with the leaders of all shards; use another node");
+                    "this node lags, or is not in contact with the leaders of all shards; use another node");
         }
         Shard shard = shards.all().get(fetchServing.shard().getAsInt());
         return unless(shard.leadership().isLeading(), NOT_LEADING)

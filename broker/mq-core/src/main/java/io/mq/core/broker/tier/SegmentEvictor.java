@@ -52,7 +52,10 @@ final class SegmentEvictor {
     void evictDue(long missingDiskBytes, Progress progress) throws IOException {
         if (store.hasHistory()) {
             Transfers.forEach(due(missingDiskBytes), candidate -> {
-                evict(candidate.log, candidate.segment, () -> candidate.log.tier().evict(candidate.segment));
+                evict(
+                        candidate.log,
+                        candidate.segment,
+                        () -> candidate.log.tier().evict(candidate.segment));
                 progress.advance(candidate.segment.bytes());
             });
         }

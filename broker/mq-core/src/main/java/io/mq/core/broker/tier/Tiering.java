@@ -156,7 +156,10 @@ public final class Tiering implements Closeable, CopySearch {
                 uploading);
         LongSupplier missingBytes = () -> config.freeBytesMin + EVICTION_MARGIN_BYTES - diskSpace.usableBytes();
         uploading.repeatWithBackoff(scheduler("mq-tier-uploader"), INTERVAL, uploader::uploadAll);
-        repeatLong(scheduler("mq-tier-evictor"), "tiered storage cannot free local copies", progress -> parts.evictor.evictDue(missingBytes.getAsLong(), progress));
+        repeatLong(
+                scheduler("mq-tier-evictor"),
+                "tiered storage cannot free local copies",
+                progress -> parts.evictor.evictDue(missingBytes.getAsLong(), progress));
         repeat(maintenance, "tiered storage is stuck", parts.store::requireResponsive);
         addTask("tiered storage cannot download").repeat(maintenance, INTERVAL, parts.checked.audit::requireNoSuspects);
         repeat(auditThread, "tiered storage failed its check", () -> checkIfDue(parts));
