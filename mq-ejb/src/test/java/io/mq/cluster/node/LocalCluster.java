@@ -239,8 +239,7 @@ final class LocalCluster implements Closeable {
     }
 
     /**
-     * Stops all nodes in parallel, because stopping is slow. Ratis takes up to a second to close each log, and three
-     * seconds for each connection to a running node.
+     * Stops all nodes in parallel, because stopping is slow. Ratis takes up to a second to close each log.
      */
     void stopAll() {
         List<Node> nodes = List.copyOf(running.values());

@@ -37,16 +37,7 @@ public final class RatisConnections {
 
     /** Makes Ratis reconnect immediately to a replica that is reachable again, instead of waiting for its backoff. */
     public void reconnect(String peerId) {
-        // Before reconnecting, Ratis waits up to 3 s for each of its two old connections to close cleanly. After a
-        // network partition they never do. Set this thread's interrupt flag, which makes Ratis skip both waits.
-        Thread.currentThread().interrupt();
-        try {
-            node.server()
-                    .getServerRpc()
-                    .handleException(RaftPeerId.valueOf(peerId), new IOException("the node is reachable again"), true);
-        } finally {
-            var unused = Thread.interrupted();
-        }
+        node.disconnect(peerId);
     }
 
     /**

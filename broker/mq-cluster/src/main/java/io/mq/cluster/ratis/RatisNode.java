@@ -310,7 +310,19 @@ public final class RatisNode implements Closeable {
                         reply.handle(ProposalOutcome::failure).join());
     }
 
-    private Running running() {
+    /** Closes the connections to a peer at once. Ratis opens new ones when it needs them. */
+ void disconnect(String peerId) {
+ // Ratis waits up to 3 s for each of its two connections to close cleanly, which they never do after a network
+ // partition or with a leaked stream. This thread's interrupt flag makes Ratis skip both waits.
+ Thread.currentThread().interrupt();
+ try {
+ server().getServerRpc().handleException(RaftPeerId.valueOf(peerId), new IOException("the connection is obsolete"), true);
+ } finally {
+ var unused = Thread.interrupted();
+ }
+ }
+
+ private Running running() {
         Running current = running;
         if (current == null) {
             throw new IllegalStateException("this node has not joined its cluster yet");
@@ -324,7 +336,8 @@ public final class RatisNode implements Closeable {
         Running current = running;
         if (current != null) {
             logs.values().forEach(log -> log.stateMachine().closing());
-            close(current.server);
+            addresses.dialedPeers().forEach(this::disconnect);
+ close(current.server);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.cluster.ratisfixes;
 
+import java.util.Set;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -48,7 +49,12 @@ public final class PeerAddresses {
         return RaftPeer.newBuilder(configured).setAddress(address).build();
     }
 
-    /** Records a peer's address. Returns true if the caller must close a connection to a different address. */
+    /** Returns the ids of the peers to which Ratis has connected. */
+ public synchronized Set<String> dialedPeers() {
+ return Set.copyOf(dialed.keySet());
+ }
+
+ /** Records a peer's address. Returns true if the caller must close a connection to a different address. */
     public synchronized boolean update(String peerId, String address) {
         announced.put(peerId, address);
         return !address.equals(dialed.get(peerId)) && dialed.remove(peerId) != null;
