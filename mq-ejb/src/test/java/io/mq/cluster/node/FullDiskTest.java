@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -34,8 +35,9 @@ class FullDiskTest {
             assertThat(cluster.node("n1").broker().cluster().transfer("0", "n1"))
                     .failsWithin(SOON)
                     .withThrowableThat()
-                    .withMessageContaining("node 'n1' has a full disk");
+                    .withMessageContaining("node 'n1' has a full or slow disk");
             stoppingLeaderHandsOverToTheNodeWithDiskSpace(cluster);
+            onlyDeletionsSucceedWhileTheMajorityNeedsTheFullNode(cluster);
         }
     }
 
@@ -47,7 +49,14 @@ class FullDiskTest {
                 .ignoreExceptions()
                 .until(() -> leader(cluster), leader -> leader.isPresent() && !leader.equals(Optional.of(stopped)));
         assertThat(next).hasValue(other);
-        cluster.publish("there still is room");
+    }
+
+    private static void onlyDeletionsSucceedWhileTheMajorityNeedsTheFullNode(LocalCluster cluster) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThatThrownBy(
+                                () -> LocalCluster.publish(cluster.leader().broker(), "too much"))
+                        .hasMessageContaining("the disk of node 'n1' is full"));
+        assertThat(cluster.leader().broker().topics().delete("orders")).succeedsWithin(SOON);
     }
 
     private static boolean everyNodeVotes(LocalCluster cluster) {

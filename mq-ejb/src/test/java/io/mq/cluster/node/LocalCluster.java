@@ -225,7 +225,7 @@ final class LocalCluster implements Closeable {
         });
     }
 
-    private static void publish(Broker broker, String payload) {
+    static void publish(Broker broker, String payload) {
         broker.topics().create("orders", 1, TopicConfig.DEFAULTS).join();
         broker.publisher()
                 .publish(new PublishRequest(

@@ -21,6 +21,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** Reports this node's status, endpoints and health. */
 @Path("/")
@@ -40,7 +41,13 @@ public class NodeResource {
     /** @param grpc host and port; absent while the node is starting */
     public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls, String historyId) {}
 
-    public record Health(boolean live, boolean ready, List<String> problems) {}
+    public record Health(
+            boolean live,
+            boolean ready,
+            List<String> problems,
+
+            @Schema(description = "Conditions that may become problems; absent if there are none")
+            List<String> warnings) {}
 
     /** Statistics of the journal replay at the last start. */
     public record Recovery(long commands, long bytes, double milliseconds) {}
@@ -125,11 +132,15 @@ public class NodeResource {
     public Response health() {
         BrokerHealth health = broker.status().health();
         return Response.status(health.isReady() ? Response.Status.OK : Response.Status.SERVICE_UNAVAILABLE)
-                .entity(session.seesCluster() ? show(health) : new Health(health.isLive(), health.isReady(), List.of()))
+                .entity(
+                        session.seesCluster()
+                                ? show(health)
+                                : new Health(health.isLive(), health.isReady(), List.of(), null))
                 .build();
     }
 
-    private static Health show(BrokerHealth health) {
-        return new Health(health.isLive(), health.isReady(), health.problems());
+    private Health show(BrokerHealth health) {
+        List<String> warnings = broker.status().warnings();
+        return new Health(health.isLive(), health.isReady(), health.problems(), warnings.isEmpty() ? null : warnings);
     }
 }

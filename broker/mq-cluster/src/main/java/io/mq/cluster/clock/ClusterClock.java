@@ -186,8 +186,8 @@ public final class ClusterClock implements BrokerClock {
         Offset time = bounds;
         if (time.min() < time.max()) {
             String text = isCompared
-                    ? "the nodes' clocks differ by %d s, and no majority decides between them, so expiry and scheduled messages can be late; synchronize the clocks, or start the missing nodes"
-                    : "this node's clock has jumped by %d s, and no other node confirms the time, so expiry and scheduled messages can be late; correct the clock, or restart the node if its clock is right";
+                    ? "the nodes' clocks differ by %d s, and no majority decides between them, so expiry can be late, and scheduled messages early or late; synchronize the clocks, or start the missing nodes"
+                    : "this node's clock has jumped by %d s, and no other node confirms the time, so expiry can be late, and scheduled messages early or late; correct the clock, or restart the node if its clock is right";
             return Optional.of(text.formatted(seconds(time.max() - time.min())));
         }
         long skew = skewMicros(time);

@@ -64,6 +64,8 @@ final class ClusterMaintenance {
     /** The reachable peers to which a Ratis connection has already been opened. */
     private final Set<String> connected = new HashSet<>();
 
+    private Optional<String> fullVoter = Optional.empty();
+
     private volatile NodeInfo self;
 
     /** Empty until the node forms or joins a cluster. */
@@ -217,6 +219,9 @@ final class ClusterMaintenance {
         boolean leadsAnyShard = shards.stream().anyMatch(ReplicaMaintenance::isLeading);
         shards.forEach(shard -> shard.setNodeLagging(isLagging, leadsAnyShard));
         isKeepingUp = !disk.isHung() && shards.stream().allMatch(ReplicaMaintenance::isFit);
+        fullVoter = open.values().stream()
+                .flatMap(shard -> PeerStates.findFullVoter(others, members, shard).stream())
+                .findFirst();
         boolean isMember = current.standing() == Standing.MEMBER;
         removal.step(self, members, shardsWithoutLeader(open, isMember));
         if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
@@ -250,6 +255,11 @@ final class ClusterMaintenance {
                     return (isMember || isReplica) && !isLed;
                 })
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns a follower whose disk is full, and without which a shard has no majority. */
+    Optional<String> fullVoter() {
+        return fullVoter;
     }
 
     private boolean isReplica(ShardStatus status) {

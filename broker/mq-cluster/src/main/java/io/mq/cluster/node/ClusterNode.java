@@ -338,6 +338,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private void step() {
         try {
             maintenance.step(isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
+            if (status != null) {
+                status.setFullVoter(maintenance.fullVoter());
+            }
             shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
             shardComponents.forEach(each -> each.fetcher().deleteLeftovers(each.replica()::isUpToDate, snapshots));
         } catch (IOException | RuntimeException e) {
@@ -439,7 +442,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                     shardStates(),
                     Optional.ofNullable(current).map(node -> node.fsyncLatency().worst()),
                     maintenance != null && maintenance.isKeepingUp(),
-                    maintenance != null && maintenance.reachesAll());
+                    maintenance != null && maintenance.reachesAll(),
+                    current != null && current.isDiskFull());
         }
 
         @Override

@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param worstFsync the node's longest recent fsync; empty for an old version
  * @param isKeepingUp whether the node's replicas run and do not lag; true for an old version
  * @param reachesAll whether all members of its view respond to the node; true for an old version
+ * @param isDiskFull whether the node lacks the space for new messages; false for an old version
  */
 record NodeState(
         String version,
@@ -35,7 +36,8 @@ record NodeState(
         Map<String, ShardStatus> shards,
         Optional<Duration> worstFsync,
         boolean isKeepingUp,
-        boolean reachesAll) {
+        boolean reachesAll,
+        boolean isDiskFull) {
 
     Optional<ShardStatus> shard(String name) {
         return Optional.ofNullable(shards.get(name));
@@ -62,6 +64,7 @@ record NodeState(
                     out.writeLong(worstFsync.orElseThrow().toNanos());
                     out.writeBoolean(isKeepingUp);
                     out.writeBoolean(reachesAll);
+                    out.writeBoolean(isDiskFull);
                 }
             }
         });
@@ -87,7 +90,17 @@ record NodeState(
                 in.available() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(in.readLong()));
         boolean isKeepingUp = in.available() == 0 || in.readBoolean();
         boolean reachesAll = in.available() == 0 || in.readBoolean();
+        boolean isDiskFull = in.available() > 0 && in.readBoolean();
         return new NodeState(
-                version, usableDiskBytes, delivery, resources, problems, shards, worstFsync, isKeepingUp, reachesAll);
+                version,
+                usableDiskBytes,
+                delivery,
+                resources,
+                problems,
+                shards,
+                worstFsync,
+                isKeepingUp,
+                reachesAll,
+                isDiskFull);
     }
 }

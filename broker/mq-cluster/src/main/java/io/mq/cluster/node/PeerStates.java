@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.file.FsyncLatency;
 import java.time.Duration;
 import java.util.Comparator;
@@ -78,6 +79,21 @@ final class PeerStates {
     private CompletableFuture<Void> ask(NodeInfo node, long now, FsyncLatency ownDisk) {
         return NodePoll.ask(peers, node, new NodeRequest.AskState(), LIFETIME, NodeState::decode)
                 .thenAccept(state -> samples.put(node.peerId(), new Sample(node.peerId(), state, now, ownDisk)));
+    }
+
+    /** Returns the id of a follower with a full disk that the shard's majority needs. A leader guards its own disk. */
+    static Optional<String> findFullVoter(List<Sample> samples, List<NodeInfo> members, ShardStatus shard) {
+        List<String> full = samples.stream()
+                .filter(sample -> sample.state.isDiskFull() && shard.roleOf(sample.peerId) == Role.FOLLOWER)
+                .map(Sample::peerId)
+                .toList();
+        List<String> rest = members.stream()
+                .map(NodeInfo::peerId)
+                .filter(peer -> !full.contains(peer))
+                .toList();
+        return shard.isMajority(rest)
+                ? Optional.empty()
+                : full.stream().map(ClusterIdentity::nodeOf).findFirst();
     }
 
     /** Returns the response of the node that leads a shard, unless its term is older than {@code termMin}. */

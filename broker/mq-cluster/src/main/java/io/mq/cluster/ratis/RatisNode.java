@@ -311,18 +311,19 @@ public final class RatisNode implements Closeable {
     }
 
     /** Closes the connections to a peer at once. Ratis opens new ones when it needs them. */
- void disconnect(String peerId) {
- // Ratis waits up to 3 s for each of its two connections to close cleanly, which they never do after a network
- // partition or with a leaked stream. This thread's interrupt flag makes Ratis skip both waits.
- Thread.currentThread().interrupt();
- try {
- server().getServerRpc().handleException(RaftPeerId.valueOf(peerId), new IOException("the connection is obsolete"), true);
- } finally {
- var unused = Thread.interrupted();
- }
- }
+    void disconnect(String peerId) {
+        // Ratis waits up to 3 s for each of its two connections to close cleanly, which they never do after a network
+        // partition or with a leaked stream. This thread's interrupt flag makes Ratis skip both waits.
+        Thread.currentThread().interrupt();
+        try {
+            server().getServerRpc()
+                    .handleException(RaftPeerId.valueOf(peerId), new IOException("the connection is obsolete"), true);
+        } finally {
+            var unused = Thread.interrupted();
+        }
+    }
 
- private Running running() {
+    private Running running() {
         Running current = running;
         if (current == null) {
             throw new IllegalStateException("this node has not joined its cluster yet");
@@ -337,7 +338,7 @@ public final class RatisNode implements Closeable {
         if (current != null) {
             logs.values().forEach(log -> log.stateMachine().closing());
             addresses.dialedPeers().forEach(this::disconnect);
- close(current.server);
+            close(current.server);
         }
     }
 

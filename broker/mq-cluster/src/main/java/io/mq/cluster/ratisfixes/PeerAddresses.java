@@ -1,11 +1,11 @@
 package io.mq.cluster.ratisfixes;
 
-import java.util.Set;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -50,11 +50,11 @@ public final class PeerAddresses {
     }
 
     /** Returns the ids of the peers to which Ratis has connected. */
- public synchronized Set<String> dialedPeers() {
- return Set.copyOf(dialed.keySet());
- }
+    public synchronized Set<String> dialedPeers() {
+        return Set.copyOf(dialed.keySet());
+    }
 
- /** Records a peer's address. Returns true if the caller must close a connection to a different address. */
+    /** Records a peer's address. Returns true if the caller must close a connection to a different address. */
     public synchronized boolean update(String peerId, String address) {
         announced.put(peerId, address);
         return !address.equals(dialed.get(peerId)) && dialed.remove(peerId) != null;

@@ -25,7 +25,8 @@ public final class NodeInfos {
                 Map.of("0", shard),
                 Optional.of(worstFsync),
                 true,
-                true);
+                true,
+                false);
     }
 
     public static NodeInfo of(String nodeId) {

@@ -274,6 +274,11 @@ public final class BrokerStatus {
         return diskSpace.usableBytes();
     }
 
+    /** See {@link DiskSpace#setFullVoter}. */
+    public void setFullVoter(Optional<String> nodeId) {
+        diskSpace.setFullVoter(nodeId);
+    }
+
     public boolean isDiskFull() {
         return diskSpace.isFull();
     }

@@ -48,6 +48,7 @@ public final class DiskSpace {
     private volatile long previousAcceptedBytes;
 
     private volatile boolean isLow;
+    private volatile Optional<String> fullVoter = Optional.empty();
     private volatile long usableBytes = Long.MAX_VALUE;
 
     public DiskSpace(DataDirectory directory, long freeBytesMin, BooleanSupplier isStorageStalled) {
@@ -101,6 +102,24 @@ public final class DiskSpace {
         if (isFull()) {
             throw full("%d (mq.storage.free-bytes-min)".formatted(freeBytesMin));
         }
+        Optional<String> elsewhere = fullVoterProblem();
+        if (elsewhere.isPresent()) {
+            throw BrokerException.of(Reason.DISK_FULL, elsewhere.get()).retryAfter(RETRY);
+        }
+    }
+
+    /**
+     * Refuses new messages while a majority depends on another node whose disk is full. That node would otherwise use up
+     * its reserve, after which not even a deletion could be committed.
+     */
+    public void setFullVoter(Optional<String> nodeId) {
+        fullVoter = nodeId;
+    }
+
+    private Optional<String> fullVoterProblem() {
+        return fullVoter.map(nodeId ->
+                "publishing is refused, because the disk of node '%s' is full and there is no majority without that node; shorten retention, delete topics, add space, or start the missing nodes"
+                        .formatted(nodeId));
     }
 
     /**
@@ -140,7 +159,7 @@ public final class DiskSpace {
     /** Returns why publishing is refused, for the health check. */
     public Optional<String> problem() {
         if (!isFull()) {
-            return Optional.empty();
+            return fullVoterProblem();
         }
         return Optional.of(
                 isStalledOnly()
