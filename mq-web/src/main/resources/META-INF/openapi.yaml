@@ -2207,6 +2207,7 @@ components:
         live: { type: boolean }
         ready: { type: boolean }
         problems: { type: array, items: { type: string } }
+        warnings: { type: array, items: { type: string }, description: Conditions that may become problems; absent if there are none }
     Recovery:
       type: object
       description: Statistics of the journal replay at the last start

@@ -21,7 +21,6 @@ import jakarta.ws.rs.core.UriInfo;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** Reports this node's status, endpoints and health. */
 @Path("/")
@@ -41,13 +40,7 @@ public class NodeResource {
     /** @param grpc host and port; absent while the node is starting */
     public record Endpoints(String nodeId, String version, String grpc, boolean grpcTls, String historyId) {}
 
-    public record Health(
-            boolean live,
-            boolean ready,
-            List<String> problems,
-
-            @Schema(description = "Conditions that may become problems; absent if there are none")
-            List<String> warnings) {}
+    public record Health(boolean live, boolean ready, List<String> problems, List<String> warnings) {}
 
     /** Statistics of the journal replay at the last start. */
     public record Recovery(long commands, long bytes, double milliseconds) {}
