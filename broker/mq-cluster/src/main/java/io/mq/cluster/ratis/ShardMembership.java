@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -31,6 +32,13 @@ public final class ShardMembership {
      * again if the transfer times out.
      */
     private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
+
+    /**
+     * The results of a transfer that failed before Ratis set its timeout. Ratis leaves such a transfer pending, and
+     * rejects all proposals until the next election, so the leader must step down.
+     */
+    private static final Pattern FAILED_AT_ONCE =
+            Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_FOLLOWER|NULL_LOG_APPENDER");
 
     private final RatisNode node;
     private final ShardReplica replica;
@@ -138,14 +146,27 @@ public final class ShardMembership {
         if (late.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
+        return requestTransfer(RaftPeerId.valueOf(peerId)).whenComplete((done, failure) -> {
+            if (failure != null && FAILED_AT_ONCE.matcher(failure.toString()).find()) {
+                var unused = requestTransfer(null);
+            }
+        });
+    }
+
+    /** @param successor the next leader, or null to step down */
+    private CompletableFuture<Void> requestTransfer(RaftPeerId successor) {
         RaftServer server = node.server();
-        return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
-                node.client(),
-                server.getId(),
-                node.group(replica.shard()),
-                node.nextCall(),
-                RaftPeerId.valueOf(peerId),
-                TRANSFER_TIMEOUT_MILLIS)));
+        try {
+            return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
+                    node.client(),
+                    server.getId(),
+                    node.group(replica.shard()),
+                    node.nextCall(),
+                    successor,
+                    TRANSFER_TIMEOUT_MILLIS)));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Returns the reason why a replica does not count as caught up, or empty if it has caught up. */
