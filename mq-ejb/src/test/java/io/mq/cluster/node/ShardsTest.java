@@ -219,6 +219,14 @@ class ShardsTest {
         await().atMost(SOON)
                 .until(() ->
                         NODES.stream().allMatch(node -> broker(node).status().isDiskFull() == areLow));
+        if (!areLow) {
+            // Nodes learn of each other's disks by polling, and a response may still be on its way.
+            await().atMost(SOON)
+                    .during(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(NODES)
+                            .flatMap(node -> broker(node).status().health().problems())
+                            .noneMatch(problem -> problem.contains("is full")));
+        }
     }
 
     private static TransactionRequest toEveryPartition(

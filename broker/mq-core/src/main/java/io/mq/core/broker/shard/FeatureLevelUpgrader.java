@@ -7,6 +7,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
@@ -80,15 +81,22 @@ public final class FeatureLevelUpgrader {
      */
     public CompletableFuture<Void> raiseIfNew() {
         Shard catalog = shards.catalog();
-        boolean isDue = catalog.state().isNew()
-                && !shards.haveLevel(FeatureLevels.NEWEST)
-                && catalog.leadership().isLeading()
-                && isSupportedByAll.test(FeatureLevels.NEWEST);
+        boolean isLeading = catalog.leadership().isLeading();
+        if (!catalog.state().isNew() || shards.haveLevel(FeatureLevels.NEWEST) || (!isLeading && shards.count() == 1)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // With several shards, followers create topics too. A follower's catalog may look new only because it lags.
+        CompletableFuture<Void> caughtUp =
+                isLeading ? CompletableFuture.completedFuture(null) : shards.caughtUp(List.of(catalog));
+        return caughtUp.thenCompose(done -> raiseAllIfNew()).exceptionally(failure -> null);
+    }
+
+    private CompletableFuture<Void> raiseAllIfNew() {
+        boolean isDue = shards.catalog().state().isNew() && isSupportedByAll.test(FeatureLevels.NEWEST);
         return CompletableFuture.allOf(shards.all().stream()
-                        .filter(shard -> isDue && !shard.hasLevel(FeatureLevels.NEWEST))
-                        .map(FeatureLevelUpgrader::raise)
-                        .toArray(CompletableFuture[]::new))
-                .exceptionally(failure -> null);
+                .filter(shard -> isDue && !shard.hasLevel(FeatureLevels.NEWEST))
+                .map(FeatureLevelUpgrader::raise)
+                .toArray(CompletableFuture[]::new));
     }
 
     /** Raises the feature level immediately. Only for a node that is not in a cluster. */

@@ -1,0 +1,33 @@
+package io.mq.core.broker.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.cluster.KnownLeadership;
+import io.mq.core.command.FeatureLevels;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FeatureLevelUpgraderTest {
+
+    @Test
+    void followerRaisesTheLevelOfANewClusterBeforeItCreatesTheFirstTopic() throws IOException {
+        try (ShardDataFixture catalog = ShardDataFixture.ofShard(0);
+                ShardDataFixture other = ShardDataFixture.ofShard(1)) {
+            Shards shards = new Shards(
+                    List.of(
+                            new Shard(0, catalog.data(), new KnownLeadership()),
+                            new Shard(1, other.data(), new KnownLeadership())),
+                    true);
+            shards.all().forEach(shard -> shard.state().level().clear());
+            assertThat(shards.haveLevel(FeatureLevels.NEWEST)).isFalse();
+
+            new FeatureLevelUpgrader(shards, level -> true, Duration.ofHours(1), FeatureLevels.FIRST, () -> 0)
+                    .raiseIfNew()
+                    .join();
+
+            assertThat(shards.haveLevel(FeatureLevels.NEWEST)).isTrue();
+        }
+    }
+}
