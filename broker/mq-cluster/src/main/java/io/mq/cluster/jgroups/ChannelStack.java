@@ -77,6 +77,7 @@ final class ChannelStack {
     private static ProtocolConfiguration adapt(ProtocolConfiguration protocol, ClusterSeeds seeds) {
         return switch (protocol.getProtocolName()) {
             case "TCP" -> new ProtocolConfiguration(PeerTransport.class.getName(), protocol.getProperties());
+            case "MERGE3" -> new ProtocolConfiguration(ViewMerger.class.getName(), protocol.getProperties());
             case "TCPPING" ->
                 seeds.name()
                         .map(ChannelStack::dnsPing)
