@@ -9,10 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides whether this node's replica of a shard lags, because its disk is slow, its log is behind, or it is cut
- * off from the leader. All are measured
- * against a majority of the voters. A lagging replica is therefore one that the shard can do without, and no replica
- * lags if all are equally slow.
+ * Decides whether this node's replica of a shard lags, because its disk is slow, its log is behind, or it is cut off
+ * from the leader. All three are relative to the other voters. A lagging replica is therefore one that the shard can do
+ * without, and no replica lags if all are equally slow.
  *
  * <p>Confined to one thread.
  */
