@@ -210,8 +210,22 @@ final class RetryingAppender extends GrpcLogAppender {
 
     @Override
     public boolean shouldSendAppendEntries() {
+        matchCommittedEntries();
         resendUnacknowledged();
         return chunks.isInProgress() || super.shouldSendAppendEntries();
+    }
+
+    /**
+     * Raises the follower's match index to the commit index that it reports in heartbeats. A follower rejects entries
+     * that it has committed, so resending cannot replace their lost reply. In an idle shard, a new replica would never
+     * join, and a member would seem to lag.
+     */
+    private void matchCommittedEntries() {
+        FollowerInfo follower = getFollower();
+        long committed = Math.min(follower.getCommitIndex(), getRaftLog().getLastCommittedIndex());
+        if (committed < follower.getNextIndex() && follower.updateMatchIndex(committed)) {
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
     }
 
     /** Rewinds the follower's next index if replies were lost. The follower ignores entries that it already has. */

@@ -276,7 +276,7 @@ final class ReplicaGroup implements Closeable {
         });
     }
 
-    private String address(String id) {
+    String address(String id) {
         return "127.0.0.1:" + ports.get(id);
     }
 
