@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jgroups.Address;
@@ -51,6 +52,7 @@ public final class JGroupsPeers implements Peers {
     private static final int QUEUED_REQUESTS_MAX = 256;
 
     private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration INTRODUCTION_INTERVAL = Duration.ofSeconds(5);
     private static final long STOP_SECONDS = 2;
 
     /**
@@ -109,6 +111,7 @@ public final class JGroupsPeers implements Peers {
         try {
             peers.channel.connect(CLUSTER);
             peers.requireUniqueNodeId();
+            peers.repeatIntroductions();
             return peers;
         } catch (IOException | RuntimeException e) {
             peers.close();
@@ -131,6 +134,19 @@ public final class JGroupsPeers implements Peers {
         }
     }
 
+    /** Repairs the node information after an introduction was lost, or overtaken by a newer one. */
+    private void repeatIntroductions() {
+        long millis = INTRODUCTION_INTERVAL.toMillis();
+        var unused = channel.getProtocolStack()
+                .getTransport()
+                .getTimer()
+                .scheduleWithFixedDelay(this::introduceToView, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void introduceToView() {
+        var unused = introduceTo(view);
+    }
+
     private final class Incoming implements Receiver {
 
         @Override
@@ -146,9 +162,7 @@ public final class JGroupsPeers implements Peers {
             LOG.log(Level.INFO, "Nodes that are there: {0}", next);
             handler.changed();
             try {
-                introductions.execute(() -> {
-                    var unused = introduceTo(view);
-                });
+                introductions.execute(JGroupsPeers.this::introduceToView);
             } catch (RejectedExecutionException e) {
                 LOG.log(Level.WARNING, "This node has too many pending requests to announce itself", e);
             }
@@ -300,7 +314,7 @@ public final class JGroupsPeers implements Peers {
     @Override
     public void announce(NodeInfo info) {
         self = info;
-        var unused = introduceTo(view);
+        introduceToView();
         handler.changed();
     }
 

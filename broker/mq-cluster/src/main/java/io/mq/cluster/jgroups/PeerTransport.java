@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -21,6 +22,7 @@ import org.jgroups.blocks.cs.Connection;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.util.Util;
 
 /**
  * The TCP transport of JGroups, changed so that a frozen peer blocks no shared thread, and a dead peer leaves the view
@@ -90,23 +92,27 @@ public final class PeerTransport extends TCP {
         }
     }
 
+    /**
+     * Closes the connections to departed peers. JGroups would also forget, but not close, the connection to a member
+     * whose address it has only just learned. That member would then reject every new connection as a duplicate.
+     */
     @Override
     public void retainAll(Collection<Address> retained) {
         disconnect(
                 peer -> !retained.contains(peer) && !is_member.test((PhysicalAddress) peer),
-                () -> super.retainAll(retained));
+                connections -> connections.forEach(Util::close));
     }
 
     @Override
     protected void handleDisconnect() {
-        disconnect(peer -> true, super::handleDisconnect);
+        disconnect(peer -> true, connections -> super.handleDisconnect());
     }
 
     /**
      * Aborts the connections to the departed peers if the graceful close takes too long. JGroups writes to each socket
      * before closing it, which would block a view change or a shutdown for as long as the peer is frozen.
      */
-    private void disconnect(Predicate<Address> isDeparted, Runnable gracefulClose) {
+    private void disconnect(Predicate<Address> isDeparted, Consumer<List<Connection>> gracefulClose) {
         List<Connection> closing = new ArrayList<>();
         srv.forAllConnections((peer, connection) -> {
             if (isDeparted.test(peer)) {
@@ -120,7 +126,7 @@ public final class PeerTransport extends TCP {
                     .start());
             return null;
         });
-        gracefulClose.run();
+        gracefulClose.accept(closing);
         closed.complete(null);
         multicastSenders.forEach((peer, sender) -> {
             if (isDeparted.test(peer) && multicastSenders.remove(peer, sender)) {

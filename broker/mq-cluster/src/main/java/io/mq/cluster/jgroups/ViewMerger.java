@@ -20,6 +20,15 @@ public final class ViewMerger extends MERGE3 {
         id = ClassConfigurator.getProtocolId(MERGE3.class);
     }
 
+    /**
+     * Keeps looking for other views while a view is proposed. JGroups resumes only after the installation, which never
+     * follows if the proposed view's id is already taken.
+     */
+    @Override
+    public Object down(Event event) {
+        return event.getType() == Event.TMP_VIEW ? down_prot.down(event) : super.down(event);
+    }
+
     @Override
     protected void addInfo(Address sender, ViewId senderView, String name, PhysicalAddress address) {
         super.addInfo(sender, senderView, name, address);

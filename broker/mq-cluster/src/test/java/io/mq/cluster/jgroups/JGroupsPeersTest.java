@@ -16,6 +16,7 @@ import io.mq.core.error.StartupException;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -181,6 +182,19 @@ class JGroupsPeersTest {
         Peers second = open.get(1);
         NodeInfo news = NodeInfos.of("n1").withCluster(UUID.randomUUID());
         second.announce(news);
+        await().atMost(SOON).until(() -> first.present().contains(news));
+    }
+
+    @Test
+    void nodeInfoArrivesAlthoughItsAnnouncementWasLost() throws Exception {
+        Peers first = connectTwo();
+        awaitNodes(open.get(1), "n0", "n1");
+        NodeInfo news = NodeInfos.of("n1").withCluster(UUID.randomUUID());
+
+        Field self = JGroupsPeers.class.getDeclaredField("self");
+        self.setAccessible(true);
+        self.set(open.get(1), news);
+
         await().atMost(SOON).until(() -> first.present().contains(news));
     }
 

@@ -156,6 +156,20 @@ class PeerFaultsTest {
     }
 
     @Test
+    void memberWhoseAddressIsLearnedDuringAViewChangeStaysReachable() throws Exception {
+        connectAll(Optional.empty());
+        channels.sort(Comparator.comparing(channel -> server(channel).localAddress()));
+        ChannelCalls lowest = calls(channels.get(0));
+        calls(channels.get(1));
+        Address peer = channels.get(1).getAddress();
+        assertThat(lowest.call(peer, new byte[0], SOON)).succeedsWithin(SOON);
+
+        protocol(channels.get(0), TCP.class).retainAll(List.of());
+
+        assertThat(lowest.call(peer, new byte[0], SOON)).succeedsWithin(SOON);
+    }
+
+    @Test
     void proposalsDoNotPileUpForASilentNodeOutsideTheView() throws Exception {
         JChannel channel = connect(0, addresses.subList(0, 1), Optional.empty());
         ChannelCalls calls = calls(channel);

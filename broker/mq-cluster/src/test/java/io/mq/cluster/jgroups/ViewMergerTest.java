@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jgroups.Address;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.View;
 import org.jgroups.protocols.pbcast.GMS;
@@ -50,6 +51,8 @@ class ViewMergerTest {
             Address second = channel.getAddress().equals(members.get(2)) ? members.get(2) : members.get(1);
             GMS membership = channel.getProtocolStack().findProtocol(GMS.class);
             membership.installView(View.create(members.get(0), 100, members.get(0), second));
+            // The coordinator also proposes the other view, and then discards it. Any node may have to lead the merge.
+            membership.getDownProtocol().down(new Event(Event.TMP_VIEW, channel.getView()));
         }
 
         awaitOneView();

@@ -160,7 +160,10 @@ class StockServersIT {
     private static void awaitReady(StockNode node) throws IOException {
         node.server().awaitDeployment();
         node.server().await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
-            assertThat(node.getFromServer("/health/ready").statusCode()).isEqualTo(200);
+            assertThat(node.getFromServer("/health/ready").statusCode())
+                    // A secured node's health response does not say why it is not ready.
+                    .as(() -> NODES.get(0).get(administrator, "/api/v1/cluster").body())
+                    .isEqualTo(200);
             assertThat(node.get(administrator, "/api/v1/topics").body()).contains("\"topics\"");
         });
     }
