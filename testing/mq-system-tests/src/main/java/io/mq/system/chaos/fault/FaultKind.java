@@ -30,7 +30,7 @@ public enum FaultKind {
     HUNG_DISK_FOLLOWER("the same on the node that leads the fewest shards", network -> FaultShim.isPossible()),
     SLOW_DISK_LEADER(
             "fsync takes 2 s on the leader; publishes must become faster than that", network -> FaultShim.isPossible()),
-    SLOW_DISK_ALL("fsync takes 150 ms on all nodes; leadership must not bounce", network -> FaultShim.isPossible()),
+    SLOW_DISK_ALL("fsync takes 1.1 s on all nodes; leadership must not bounce", network -> FaultShim.isPossible()),
     CLOCK_AHEAD(
             "the leader's clock is 2 h ahead; no message may be deleted or expire early",
             network -> FaultShim.isPossible()),
