@@ -56,6 +56,9 @@
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
     <arquillian.version>1.10.2.Final</arquillian.version>
+    <artemis.version>2.57.0</artemis.version>
+    <atomikos.version>6.0.0</atomikos.version>
+    <camel.version>4.22.3</camel.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-jakarta-server</artifactId>
-      <version>2.57.0</version>
+      <version>${artemis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
