@@ -71,7 +71,12 @@ export async function request(method, target, { body, signal, authorization = ca
 
 async function json(method, target, options) {
   const response = await request(method, target, options);
-  return response.status === 204 ? undefined : response.json();
+  const answer = response.status === 204 ? undefined : await response.json();
+  // A change without a warning withdraws the previous one, whose cause it may have corrected.
+  if (answer?.warning || method !== 'GET') {
+    dispatchEvent(new CustomEvent('mq-warning', { detail: answer?.warning }));
+  }
+  return answer;
 }
 
 export const api = {

@@ -1,7 +1,7 @@
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { me, signOut } from '../api/session.js';
 import { html } from '../ui/html.js';
-import { Icon, Text } from '../ui/parts.js';
+import { Icon, Notice, Text } from '../ui/parts.js';
 import { offeredPages, Page } from './pages.js';
 import { useRoute } from './router.js';
 
@@ -50,8 +50,23 @@ export function Frame({ onSignIn }) {
         </nav>
         <${Tools} onSignIn=${onSignIn} />
       </header>
-      <main ref=${main} tabindex="-1"><${Page} key=${name} name=${name} segments=${segments} query=${query} /></main>
+      <main ref=${main} tabindex="-1">
+        <${Warning} />
+        <${Page} key=${name} name=${name} segments=${segments} query=${query} />
+      </main>
     </div>`;
+}
+
+/** Shows the warning of a response until the address changes. */
+function Warning() {
+  const [text, setText] = useState();
+  useLayoutEffect(() => {
+    const listening = new AbortController();
+    addEventListener('mq-warning', event => setText(event.detail), { signal: listening.signal });
+    addEventListener('hashchange', () => setText(undefined), { signal: listening.signal });
+    return () => listening.abort();
+  }, []);
+  return text && html`<${Notice} text=${text} />`;
 }
 
 const Tool = ({ icon, label, onClick }) => html`

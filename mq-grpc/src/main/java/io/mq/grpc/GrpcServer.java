@@ -42,6 +42,7 @@ import io.mq.grpc.service.MessageQueueService;
 import io.mq.grpc.service.QueueCalls;
 import io.mq.grpc.service.TransactionCalls;
 import io.mq.grpc.service.UnaryResponder;
+import io.mq.grpc.service.Warnings;
 import io.mq.grpc.transport.ConnectionLimit;
 import io.mq.grpc.transport.Decompressors;
 import io.mq.grpc.transport.EventLoops;
@@ -162,7 +163,7 @@ public final class GrpcServer implements Closeable {
             ServerServiceDefinition basic = new TransactionCalls(auth, responses)
                     .in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
-            ServerServiceDefinition queue = RequestParsing.of(batches.in(new QueueCalls(auth, responses).in(basic)));
+            ServerServiceDefinition queue = RequestParsing.of(new Warnings(auth).in(batches.in(new QueueCalls(auth, responses).in(basic))));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))

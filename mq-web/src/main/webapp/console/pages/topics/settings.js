@@ -12,7 +12,11 @@ const YES_OR_NO = [['true', 'Yes'], ['false', 'No']];
 
 const limit = size => (size === 0 ? 'unlimited' : bytes(size));
 
-const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: 'Can grow, but not shrink. Keys then move.' };
+const PARTITIONS = {
+  name: 'partitions',
+  label: 'Partitions',
+  hint: 'Can grow, but not shrink. Keys then move, so their new messages can overtake unprocessed ones.',
+};
 
 const CONFIG = [
   { name: 'retention', label: 'Retention', hint: 'How long messages are kept: 7d, 12h or forever.' },

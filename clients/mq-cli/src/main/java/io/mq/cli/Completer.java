@@ -128,6 +128,6 @@ final class Completer {
     private RestClient node() {
         CliInvocation call = new CliInvocation(shell);
         new CommandLine(call).parseArgs(globalOptions.toArray(String[]::new));
-        return new RestClient(call.target().resolve(), TIMEOUT, shell.stop());
+        return new RestClient(call.target().resolve(), TIMEOUT, shell.stop(), warning -> {});
     }
 }

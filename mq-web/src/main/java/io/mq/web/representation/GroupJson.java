@@ -10,6 +10,7 @@ import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
@@ -237,7 +238,10 @@ public final class GroupJson {
             List<GroupStall> stalls,
 
             @Schema(description = "The number of consumers; members has an entry per consumer and topic")
-            int memberCount) {
+            int memberCount,
+
+            @Schema(description = "Present if the filter may not mean what was intended")
+            String warning) {
 
         /**
          * Combines a group's description with its statistics.
@@ -256,7 +260,7 @@ public final class GroupJson {
                     group.problems(),
                     group.kind().name(),
                     group.createdAt().map(Instant::toString).orElse(null),
-                    GroupConfig.of(group.settings()),
+                    GroupConfig.of(group.settings(), Optional.empty()),
                     group.queues().stream().map(QueueTopic::of).toList(),
                     group.stalls().isEmpty()
                             ? summary.map(GroupSummary::state).orElse(null)
@@ -266,7 +270,8 @@ public final class GroupJson {
                     summary.map(GroupSummary::trend).orElse(null),
                     summary.map(GroupSummary::consumedPerSecond).orElse(null),
                     GroupStall.all(group.group(), group.stalls()),
-                    group.memberCount());
+                    group.memberCount(),
+                    HyphenatedNames.warning(group.settings().filter()).orElse(null));
         }
     }
 
@@ -320,12 +325,15 @@ public final class GroupJson {
                     nullable = true,
                     description = "Only in a request: up to 1000 topics that the group reads from now on, beginning at"
                             + " their oldest messages")
-            List<String> topics) {
+            List<String> topics,
 
-        public static GroupConfig of(GroupSettings settings) {
+            @Schema(nullable = true, description = "Only in the response to a change: the filter may not mean what was intended")
+            String warning) {
+
+        public static GroupConfig of(GroupSettings settings, Optional<String> warning) {
             if (!settings.isQueue()) {
                 return new GroupConfig(
-                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null, null);
+                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null, null, warning.orElse(null));
             }
             RetryPolicy retries = settings.retries();
             return new GroupConfig(
@@ -338,7 +346,8 @@ public final class GroupJson {
                     DurationText.format(retries.backoffMax()),
                     EnumNames.of(retries.afterLastAttempt()),
                     retries.brakePercent(),
-                    null);
+                    null,
+                    warning.orElse(null));
         }
 
         public List<String> topicsToAdd() {

@@ -6,6 +6,7 @@ import io.mq.core.search.ScheduledMessage;
 import io.mq.core.session.ScheduleSession.Cancelled;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of scheduled messages. */
@@ -72,9 +73,12 @@ public final class ScheduleJson {
             @Schema(description = "The number of damaged messages that this request skipped")
             long unreadable,
 
-            @Schema(description = "Absent on the last page") String cursor) {
+            @Schema(description = "Absent on the last page") String cursor,
 
-        public static ScheduledList of(SchedulePage<ScheduledMessage> page, MessageBody body) {
+            @Schema(description = "Present if the filter may not mean what was intended")
+            String warning) {
+
+        public static ScheduledList of(SchedulePage<ScheduledMessage> page, MessageBody body, Optional<String> warning) {
             return new ScheduledList(
                     page.matches().stream()
                             .map(message -> ScheduledEntry.of(message, body))
@@ -82,7 +86,8 @@ public final class ScheduleJson {
                     page.scanned(),
                     page.remaining(),
                     page.unreadable(),
-                    page.cursor().orElse(null));
+                    page.cursor().orElse(null),
+                    warning.orElse(null));
         }
     }
 
@@ -104,9 +109,12 @@ public final class ScheduleJson {
             long unreadable,
 
             @Schema(description = "Absent once all messages have been scanned")
-            String cursor) {
+            String cursor,
 
-        public static CancelledMessages of(Cancelled cancelled) {
+            @Schema(description = "Present if the filter may not mean what was intended")
+            String warning) {
+
+        public static CancelledMessages of(Cancelled cancelled, Optional<String> warning) {
             SchedulePage<?> page = cancelled.page();
             return new CancelledMessages(
                     page.matches().size(),
@@ -114,7 +122,8 @@ public final class ScheduleJson {
                     page.scanned(),
                     page.remaining(),
                     page.unreadable(),
-                    page.cursor().orElse(null));
+                    page.cursor().orElse(null),
+                    warning.orElse(null));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.mq.core.message.MessageId;
 import io.mq.core.search.Findings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of search and tail results. */
@@ -77,8 +78,11 @@ public final class SearchJson {
                     description =
                             "If this request found nothing: the filter's names that no scanned message had as a header"
                                     + " or a JSON field")
-            List<String> missingFields) {
-        public static FoundMessages of(Findings findings, MessageBody body) {
+            List<String> missingFields,
+
+            @Schema(description = "Present if the filter may not mean what was intended")
+            String warning) {
+        public static FoundMessages of(Findings findings, MessageBody body, Optional<String> warning) {
             return new FoundMessages(
                     findings.hits().stream()
                             .map(hit -> FoundMessage.of(hit, body))
@@ -88,7 +92,8 @@ public final class SearchJson {
                     findings.unsearched() == 0 ? null : findings.unsearched(),
                     findings.cursor().orElse(null),
                     nullIfEmpty(findings.missing().headers()),
-                    nullIfEmpty(findings.missing().fields()));
+                    nullIfEmpty(findings.missing().fields()),
+                    warning.orElse(null));
         }
 
         private static List<String> nullIfEmpty(List<String> names) {

@@ -225,12 +225,15 @@ public final class TopicJson {
             long scheduled,
 
             Double publishedPerSecond,
-            Double deliveredPerSecond) {
+            Double deliveredPerSecond,
+
+            @Schema(description = "Only in the response to a change that adds partitions")
+            String warning) {
         public static TopicDetails of(TopicDescription description) {
-            return of(description, Optional.empty());
+            return of(description, Optional.empty(), Optional.empty());
         }
 
-        public static TopicDetails of(TopicDescription description, Optional<Traffic> rate) {
+        public static TopicDetails of(TopicDescription description, Optional<Traffic> rate, Optional<String> warning) {
             Map<String, String> sources = new LinkedHashMap<>();
             description.configSources().forEach((name, source) -> sources.put(name, source.toString()));
             return new TopicDetails(
@@ -249,7 +252,8 @@ public final class TopicJson {
                     description.tieredBytes(),
                     description.scheduled(),
                     rate.map(Traffic::published).map(OverviewJson::rounded).orElse(null),
-                    rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null));
+                    rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null),
+                    warning.orElse(null));
         }
     }
 }

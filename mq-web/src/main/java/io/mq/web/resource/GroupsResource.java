@@ -2,6 +2,7 @@ package io.mq.web.resource;
 
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.overview.GroupSample;
@@ -110,7 +111,7 @@ public class GroupsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
         return responder.of(
-                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), GroupConfig::of);
+                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), settings -> GroupConfig.of(settings, HyphenatedNames.warning(settings.filter())));
     }
 
     @PUT

@@ -1,6 +1,7 @@
 package io.mq.web.resource;
 
 import io.mq.core.filter.Filter;
+import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.search.Criteria;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.request.Field;
@@ -50,6 +51,10 @@ public abstract class MatchParameters {
                 PublishResource.headerParameters(uri),
                 text,
                 Filter.parseForSearch(filter));
+    }
+
+    Optional<String> warning() {
+        return HyphenatedNames.warningForSearch(filter);
     }
 
     /** Rejects empty values. Ignoring {@code key=$UNSET} or a bare {@code dryRun} would cancel more than was meant. */

@@ -53,7 +53,7 @@ public class ScheduleResource {
                                 .mapToLong(message ->
                                         MessageJson.heapBytes(message.stored().record()))
                                 .sum())
-                .thenCompose(page -> responder.sendJson(encoding, body -> ScheduledList.of(page, body)));
+                .thenCompose(page -> responder.sendJson(encoding, body -> ScheduledList.of(page, body, parameters.warning())));
     }
 
     @POST
@@ -66,7 +66,7 @@ public class ScheduleResource {
             @BeanParam ScheduleParameters parameters) {
         parameters.requireValues();
         return responder.of(
-                session.schedule().cancelMatching(parameters.toQuery(topic), isAll, isDryRun), CancelledMessages::of);
+                session.schedule().cancelMatching(parameters.toQuery(topic), isAll, isDryRun), cancelled -> CancelledMessages.of(cancelled, parameters.warning()));
     }
 
     @DELETE

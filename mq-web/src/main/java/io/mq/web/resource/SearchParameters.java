@@ -45,6 +45,6 @@ public class SearchParameters extends MatchParameters {
                         found -> found.hits().stream()
                                 .mapToLong(hit -> MessageJson.heapBytes(hit.record()))
                                 .sum())
-                .thenCompose(found -> responder.sendJson(encoding, body -> FoundMessages.of(found, body)));
+                .thenCompose(found -> responder.sendJson(encoding, body -> FoundMessages.of(found, body, warning())));
     }
 }

@@ -114,7 +114,7 @@ public class TopicsResource {
             TopicDescription description = session.describeTopic(topic);
             return responder.of(
                     session.watch().sample(),
-                    sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic()))));
+                    sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic())), Optional.empty()));
         });
     }
 
@@ -123,9 +123,10 @@ public class TopicsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<TopicDetails> alter(@PathParam("topic") String topic, AlterTopic request) {
         int partitions = request.partitions() == null ? 0 : request.partitions();
+        Optional<String> warning = session.partitionsWarning(topic, partitions);
         return responder.of(
                 session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
-                altered -> TopicDetails.of(session.describeTopic(altered)));
+                altered -> TopicDetails.of(session.describeTopic(altered), Optional.empty(), warning));
     }
 
     @DELETE

@@ -10,6 +10,8 @@ import io.mq.cli.shell.Shell;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +43,8 @@ public final class CliInvocation {
             description = "Do not prompt for confirmation.")
     private boolean skipsConfirmation;
 
+    private final Set<String> shownWarnings = ConcurrentHashMap.newKeySet();
+
     private RestClient rest;
 
     public CliInvocation(Shell shell) {
@@ -66,9 +70,15 @@ public final class CliInvocation {
 
     RestClient rest() {
         if (rest == null) {
-            rest = new RestClient(target.resolve(), TIMEOUT, shell.stop());
+            rest = new RestClient(target.resolve(), TIMEOUT, shell.stop(), this::warnOnce);
         }
         return rest;
+    }
+
+    private void warnOnce(String warning) {
+        if (shownWarnings.add(warning)) {
+            shell.printStatus("mq: warning: " + warning);
+        }
     }
 
     /** Prints the data as JSON if {@code --json} is set, and as a human-readable report otherwise. */

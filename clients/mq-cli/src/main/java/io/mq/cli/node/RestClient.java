@@ -30,12 +30,19 @@ public final class RestClient {
     private final Target target;
     private final HttpTransport http;
     private final StopRequest stop;
+    private final Consumer<String> warnings;
 
-    /** @param timeout the socket read timeout */
-    public RestClient(Target target, Duration timeout, StopRequest stop) {
+    /**
+     * Creates a client without connecting.
+     *
+     * @param timeout the socket read timeout
+     * @param warnings receives the {@code warning} of each response that has one
+     */
+    public RestClient(Target target, Duration timeout, StopRequest stop, Consumer<String> warnings) {
         this.target = target;
         this.http = new HttpTransport(target, timeout);
         this.stop = stop;
+        this.warnings = warnings;
     }
 
     public Target target() {
@@ -141,9 +148,11 @@ public final class RestClient {
     }
 
     private Json json(Response response) {
-        return requireSuccess(response).body().isEmpty()
+        Json body = requireSuccess(response).body().isEmpty()
                 ? Json.empty()
                 : Json.parse(response.body()).orElseThrow(() -> ExitException.failed(unexpectedResponse(response)));
+        body.find("warning").ifPresent(warnings);
+        return body;
     }
 
     private Response requireSuccess(Response response) {

@@ -582,4 +582,10 @@ class ConsoleIT {
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     }
+
+    @Test
+    void warningIsShownUntilTheFilterIsCorrected() {
+        browser.open("topics/orders/messages?filter=retry-count%3E3").sees("write \"retry-count\"");
+        browser.open("topics/orders/messages?filter=%22retry-count%22%3E3").seesNo("as a subtraction");
+    }
 }

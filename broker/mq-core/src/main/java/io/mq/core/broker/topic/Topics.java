@@ -152,6 +152,14 @@ public final class Topics {
                 .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
     }
 
+    /** Returns a warning if {@link #alter} with this number would add partitions. */
+    public Optional<String> partitionsWarning(String name, int partitions) {
+        return state.topic(name)
+                .filter(topic -> partitions > topic.partitions())
+                .map(topic -> "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
+                        + " if their order matters, pause the producers until every group has caught up");
+    }
+
     private boolean hasTaggedSettings() {
         return shards.haveLevel(FeatureLevels.RELEASE_0_5);
     }
