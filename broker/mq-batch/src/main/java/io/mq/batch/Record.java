@@ -36,6 +36,9 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** The header that holds the time at which a message expires, in milliseconds since the Unix epoch. */
     public static final String EXPIRES_HEADER = "mq.expires";
 
+    /** The prefix of the headers that the broker adds to a dead letter. */
+    public static final String DEAD_LETTER_PREFIX = "mq.dead.";
+
     /** A message header: a name and a text value. */
     public record Header(String name, String value) {}
 

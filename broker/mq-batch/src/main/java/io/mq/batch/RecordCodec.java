@@ -38,6 +38,12 @@ public final class RecordCodec {
      */
     private static final int DECODED_HEADERS_MAX = HEADERS_MAX + 100;
 
+    /** Enough for a message that was dead-lettered five times, with room below {@link #DECODED_HEADERS_MAX} for more. */
+    private static final int EXEMPT_HEADERS_MAX = 50;
+
+    /** Enough to frame 1,000 headers and to dead-letter a message five times, which adds up to 4 KiB each time. */
+    private static final int EXEMPT_BYTES_MAX = 32 << 10;
+
     /**
      * If a record has at most this many headers, {@link #decodeCompactly} decodes them all at once, which takes up to
      * about 128 KiB. A record with more headers has them decoded on each access, which saves memory but is slower if
@@ -211,10 +217,38 @@ public final class RecordCodec {
         walk(in, true);
     }
 
-    /** Like {@link #requireReadable}, but also rejects a record with more than {@link #HEADERS_MAX} headers. */
+    /**
+     * Returns the encoded bytes that do not count towards the size limit: dead-letter headers, and the tags and lengths
+     * of other headers. This lets a batch restore a message of the maximum size, or its dead letter.
+     *
+     * @param source a record that has passed {@link #requirePublishable}
+     */
+    static int exemptBytes(ByteBuffer source) {
+        int bytes = 0;
+        for (Header header : decodeCompactly(source).headers()) {
+            bytes += fieldSize(entrySize(header)) - (isDeadLetterHeader(header) ? 0 : headersSize(List.of(header)));
+        }
+        return Math.min(bytes, EXEMPT_BYTES_MAX);
+    }
+
+    private static boolean isDeadLetterHeader(Header header) {
+        return header.name().startsWith(Record.DEAD_LETTER_PREFIX);
+    }
+
+    private static long deadLetterHeaders(ByteBuffer source) {
+        return decodeCompactly(source).headers().stream().filter(RecordCodec::isDeadLetterHeader).count();
+    }
+
+    /**
+     * Like {@link #requireReadable}, but also rejects a record with more than {@link #HEADERS_MAX} headers besides
+     * those of a dead letter.
+     */
     static void requirePublishable(ByteBuffer in) {
+        int start = in.position();
         int headers = walk(in, true);
-        if (headers > HEADERS_MAX) {
+        if (headers > HEADERS_MAX
+                && (headers > HEADERS_MAX + EXEMPT_HEADERS_MAX
+                        || headers > HEADERS_MAX + deadLetterHeaders(in.duplicate().position(start)))) {
             throw new InvalidBatchException(
                     "it has %d headers, at most %d are allowed".formatted(headers, HEADERS_MAX));
         }

@@ -18,7 +18,7 @@ final class RecordsRegion {
 
     /**
      * Checks that the region contains exactly {@code count} valid records, each of at most {@code recordBytesMax}
-     * bytes.
+     * bytes besides its {@linkplain RecordCodec#exemptBytes exempt bytes}.
      *
      * @throws InvalidBatchException if a check fails
      */
@@ -31,11 +31,12 @@ final class RecordsRegion {
             if (length < 0 || length > region.remaining()) {
                 throw new InvalidBatchException("records: record %d goes past the end of the records".formatted(found));
             }
-            if (length > recordBytesMax) {
+            int start = region.position();
+            requireReadable(region.limit(start + length), found);
+            if (length > recordBytesMax && length - RecordCodec.exemptBytes(region.slice(start, length)) > recordBytesMax) {
                 throw new InvalidBatchException("records: record %d has %d bytes, at most %d are allowed"
                         .formatted(found, length, recordBytesMax));
             }
-            requireReadable(region.limit(region.position() + length), found);
             region.limit(end);
             found++;
         }

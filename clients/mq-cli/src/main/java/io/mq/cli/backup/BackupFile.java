@@ -43,6 +43,12 @@ public final class BackupFile {
     private static final int FORMAT = 1;
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /**
+     * Larger payloads are saved as base64. JSON escapes can make text six times as long, which could exceed the longest
+     * line that can be read back.
+     */
+    private static final int TEXT_BYTES_MAX = 1 << 20;
+
     private final Path path;
     private final StopRequest stop;
 
@@ -62,7 +68,7 @@ public final class BackupFile {
                         OutputStream out =
                                 new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES)) {
                     writeLine(out, head.with(MARK, FORMAT));
-                    source.accept(message -> writeLine(out, message.toJson()));
+                    source.accept(message -> writeLine(out, lineOf(message)));
                 }
                 PrivateFiles.adopt(part);
                 PrivateFiles.rename(part, path);
@@ -74,6 +80,10 @@ public final class BackupFile {
         } catch (ExitException e) {
             throw e.withOutcome("nothing was saved");
         }
+    }
+
+    private static Json lineOf(CliMessage message) {
+        return message.content().payload().length > TEXT_BYTES_MAX ? message.toBase64Json() : message.toJson();
     }
 
     private void writeLine(OutputStream out, Json line) {

@@ -12,6 +12,7 @@ final class RestoredSettings {
     private static final String RETENTION = "retention";
     private static final String RETENTION_BYTES = "retentionBytes";
     private static final String DELETE_SETTLED = "deleteSettled";
+    private static final String MESSAGE_BYTES_MAX = "messageBytesMax";
     private static final String FOREVER = "forever";
 
     /** The time that the oldest restored message must have left, so that the user can read it or change the topic. */
@@ -53,6 +54,11 @@ final class RestoredSettings {
                 notes.accept("The topic has its own %s now, and does not follow changes of the node's default."
                         .formatted(name));
             }
+        }
+        if (defaults.has(MESSAGE_BYTES_MAX) && config.number(MESSAGE_BYTES_MAX) > defaults.number(MESSAGE_BYTES_MAX)) {
+            notes.accept("Skipped --message-bytes-max=%s, because the node's limit is lower."
+                    .formatted(config.text(MESSAGE_BYTES_MAX)));
+            config.with(MESSAGE_BYTES_MAX, null);
         }
         List<Json> filled = topic.objects("partitions").stream()
                 .filter(partition -> partition.number("endOffset") > 0)

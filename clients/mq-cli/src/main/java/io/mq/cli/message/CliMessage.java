@@ -63,6 +63,10 @@ public record CliMessage(
         return content.addTo(origin());
     }
 
+    public Json toBase64Json() {
+        return content.addAsBase64To(origin());
+    }
+
     /** Returns the message as a table row, with key and payload truncated. */
     public Json toRow() {
         return toRow(content.payload());

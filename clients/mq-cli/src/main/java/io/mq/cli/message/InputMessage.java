@@ -1,8 +1,9 @@
 package io.mq.cli.message;
 
+import io.mq.batch.Record;
 import io.mq.cli.shell.Json;
 import io.mq.client.Message;
-import java.util.Map;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -18,13 +19,12 @@ public record InputMessage(Content content, Optional<Integer> partition) {
     }
 
     Message toMessage() {
-        Message message = Message.of(content.payload());
-        if (content.key().isPresent()) {
-            message = message.withKey(content.key().get());
-        }
-        for (Map.Entry<String, String> header : content.headers().entrySet()) {
-            message = message.withHeader(header.getKey(), header.getValue());
-        }
+        Message message = Message.of(new Record(
+                content.key().map(ByteBuffer::wrap),
+                ByteBuffer.wrap(content.payload()),
+                content.headers().entrySet().stream()
+                        .map(header -> new Record.Header(header.getKey(), header.getValue()))
+                        .toList()));
         return partition.isPresent() ? message.toPartition(partition.get()) : message;
     }
 }

@@ -26,6 +26,7 @@ class RestoredSettingsTest {
             # saved              | node's default        | while restoring       | afterwards
                                  | 'retention':'forever' |                       |
                                  | 'retentionBytes':0    |                       |
+            'messageBytesMax':9  | 'messageBytesMax':8   |                       |
             'retentionBytes':900 | 'retentionBytes':100  | 'retentionBytes':0    | 'retentionBytes':900
             'retentionBytes':100 |                       |                       | 'retentionBytes':500
                                  | 'retentionBytes':100  | 'retentionBytes':0    | 'retentionBytes':500

@@ -31,7 +31,7 @@ public final class BatchPublisher {
 
     /**
      * An encoded record may exceed the maximum message size by this many bytes. The allowance covers the field tags and
-     * lengths of a record with a typical number of headers.
+     * lengths of its key and payload. Those of its headers are exempt from the limit, as are dead-letter headers.
      */
     private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
 

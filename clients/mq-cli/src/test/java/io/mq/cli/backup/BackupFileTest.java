@@ -1,0 +1,35 @@
+package io.mq.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.Content;
+import io.mq.cli.shell.Json;
+import io.mq.cli.shell.StopRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupFileTest {
+
+    @Test
+    void escapesDoNotMultiplyTheSizeOfALargePayload(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("backup");
+        BackupFile file = new BackupFile(path, new StopRequest());
+        Content zeros = new Content(Optional.empty(), new byte[2 << 20], Map.of());
+
+        file.write(Json.empty(), sink -> sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, zeros, Optional.empty())));
+
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(path))) {
+            assertThat(in.readAllBytes().length).isBetween(2 << 20, 3 << 20);
+        }
+        file.read((message, line) -> assertThat(message.content().payload()).isEqualTo(zeros.payload()));
+    }
+}
