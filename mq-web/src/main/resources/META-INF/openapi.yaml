@@ -328,7 +328,7 @@ paths:
         - $ref: '#/components/parameters/topic'
         - name: encoding
           in: query
-          description: For the lines that state no encoding; by default base64
+          description: For the lines that state no encoding; by default base64, which the response reports as assumedEncoding
           schema: { type: string, enum: [base64, utf8] }
         - name: durability
           in: query

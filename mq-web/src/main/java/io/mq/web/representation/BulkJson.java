@@ -1,15 +1,13 @@
 package io.mq.web.representation;
 
+import io.mq.batch.MessageLine;
 import io.mq.batch.Record;
 import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
-import io.mq.web.request.IgnoredMembers;
-import io.mq.web.request.WrongShapeAdvice;
-import java.time.Duration;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -18,105 +16,65 @@ public final class BulkJson {
 
     private BulkJson() {}
 
-    /** A message that a user wrote or that mq exported. The members after {@code ttl} occur in exports. */
-    @IgnoredMembers({
-        "timestamp",
-        "dueAt",
-        "token",
-        "attempt",
-        "attempts",
-        "cause",
-        "reason",
-        "explanation",
-        "original",
-        "decoded"
-    })
-    @WrongShapeAdvice(
-            "each line is a message such as {\"payload\": \"SGk=\"}; delay, deliverAt and durability are query parameters, and 'mq publish' reads other formats")
-    public record MessageLine(
-            Encoding encoding,
-            String key,
-            String payload,
-            Map<String, String> headers,
-            Integer partition,
-            Duration ttl,
-            String topic,
-            Long offset,
-            String messageId,
-            String scheduleId,
-            Integer payloadBytes,
-            Boolean truncated,
-            ExportError error) {
+    /** Converts the lines of one request to messages. Used by one thread at a time. */
+    public static final class Lines {
+
+        private final String topic;
+        private final Encoding requested;
+        private String assumedEncoding;
 
         /** @param requested the request's {@code encoding} parameter, or null */
-        public void addTo(BulkPublish messages, String target, Encoding requested) {
-            requireWhole(requested);
-            if (topic != null && !isExport() && !topic.equals(target)) {
+        public Lines(String topic, Encoding requested) {
+            this.topic = topic;
+            this.requested = requested;
+        }
+
+        public void add(MessageLine line, BulkPublish messages) {
+            if (!line.isExport() && !line.find("topic").orElse(topic).equals(topic)) {
                 throw Field.invalid("topic", "differs from the topic in the path; send one request per topic");
             }
-            Record record = MessageJson.recordOf(effectiveEncoding(requested), key, payload, headers);
-            // An exported message's partition is that of its source topic, and may not exist in the target.
-            messages.add(
-                    partition == null || isExport() ? OptionalInt.empty() : OptionalInt.of(partition),
-                    ttl == null ? record : Expiry.withTtl(record, ttl));
-        }
-
-        private boolean isExport() {
-            return offset != null || scheduleId != null;
-        }
-
-        private boolean isFromRest() {
-            return messageId != null || payloadBytes != null;
-        }
-
-        /** The CLI states the encoding only if it is base64. */
-        private Encoding effectiveEncoding(Encoding requested) {
-            if (encoding != null) {
-                return encoding;
-            }
-            boolean isFromCli = isExport() && !isFromRest() && (topic != null || scheduleId != null);
-            return isFromCli ? Encoding.UTF8 : requested;
-        }
-
-        private void requireWhole(Encoding requested) {
-            if (error != null) {
-                throw Field.invalid("error", "shows that the export failed here; export again, or remove this line");
-            }
-            if (Boolean.TRUE.equals(truncated)) {
-                throw Field.invalid("payload", "is truncated; export it again without 'truncate'");
-            }
-            if (isExport() && "".equals(payload) && headers != null && headers.containsKey("mq.damaged")) {
-                throw Field.invalid("payload", "was damaged on disk, so the export lacks it; remove this line");
-            }
-            if (isFromRest()
-                    && encoding == Encoding.UTF8
-                    && requested != Encoding.UTF8
-                    && (key + payload).contains("\ufffd")) {
+            if (line.mayHaveLostBytes() && requested != Encoding.UTF8) {
                 throw Field.invalid(
                         "payload",
                         "or key has U+FFFD, which may stand for bytes that the export has lost; export as base64, or accept it with ?encoding=utf8");
             }
+            String encoding = line.isFromCli() && line.find("encoding").isEmpty()
+                    ? MessageLine.UTF8
+                    : line.encoding().orElse(MessageLine.BASE64);
+            if (line.lacksEncoding() && !MessageLine.BASE64.equals(assumedEncoding)) {
+                assumedEncoding = encoding;
+            }
+            Record record = new Record(
+                    line.key(encoding).map(ByteBuffer::wrap),
+                    ByteBuffer.wrap(line.payload(encoding)),
+                    MessageJson.headersOf(line.headers()));
+            messages.add(
+                    line.partition().map(OptionalInt::of).orElse(OptionalInt.empty()),
+                    line.find("ttl").map(ttl -> Expiry.withTtl(record, Field.duration("ttl", ttl))).orElse(record));
         }
     }
-
-    /** The problem in the last line of a failed export. */
-    @IgnoredMembers({"type", "title", "status", "reason", "metadata"})
-    public record ExportError(String detail) {}
 
     @Schema(requiredProperties = {"topic", "count", "durability", "partitions"})
     public record BatchAcknowledged(
             String topic,
             int count,
             @Schema(ref = "Durability") String durability,
-            List<PartitionAcknowledged> partitions) {
+            List<PartitionAcknowledged> partitions,
 
-        public static BatchAcknowledged of(List<BulkPublish.Stored> stored) {
+            @Schema(
+                    enumeration = {"base64", "utf8"},
+                    description = "Present if neither a line nor the request stated an encoding; utf8 only if all such"
+                            + " lines are exports of the command line")
+            String assumedEncoding) {
+
+        public static BatchAcknowledged of(List<BulkPublish.Stored> stored, Lines lines) {
             Published first = stored.get(0).first();
             return new BatchAcknowledged(
                     first.topic(),
                     stored.stream().mapToInt(BulkPublish.Stored::count).sum(),
                     first.durability().name(),
-                    stored.stream().map(PartitionAcknowledged::of).toList());
+                    stored.stream().map(PartitionAcknowledged::of).toList(),
+                    lines.assumedEncoding);
         }
     }
 

@@ -38,10 +38,7 @@ public class JsonBody implements MessageBodyReader<Record> {
      */
     private static final int ENTRIES_MAX = 10_000;
 
-    /** Limits the nesting of a skipped value, because the parser keeps an object for each level. */
-    private static final int DEPTH_MAX = 255;
-
-    private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
+    static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
 
     @Override
     public boolean isReadable(Class<?> type, Type genericType, Annotation[] annotations, MediaType mediaType) {
@@ -80,7 +77,7 @@ public class JsonBody implements MessageBodyReader<Record> {
     }
 
     /** @throws JsonException if the text is not valid JSON */
-    static <T extends Record> T parse(Class<T> type, String text) {
+    private static <T extends Record> T parse(Class<T> type, String text) {
         try (JsonParser parser = PARSERS.createParser(new StringReader(text))) {
             Event first = parser.next();
             if (first != Event.START_OBJECT) {
@@ -101,10 +98,6 @@ public class JsonBody implements MessageBodyReader<Record> {
         boolean[] isGiven = new boolean[members.count()];
         while (parser.next() == Event.KEY_NAME) {
             String name = parser.getString();
-            if (members.ignores(name)) {
-                skipValue(parser, path + name);
-                continue;
-            }
             int member = members.find(path, name);
             Field field = members.field(member, path);
             if (isGiven[member]) {
@@ -122,20 +115,6 @@ public class JsonBody implements MessageBodyReader<Record> {
             }
         }
         return members.create(values);
-    }
-
-    private static void skipValue(JsonParser parser, String name) {
-        int depth = 0;
-        do {
-            depth += switch (parser.next()) {
-                case START_OBJECT, START_ARRAY -> 1;
-                case END_OBJECT, END_ARRAY -> -1;
-                default -> 0;
-            };
-            if (depth > DEPTH_MAX) {
-                throw Field.invalid(name, "has more than %d levels; leave it out".formatted(DEPTH_MAX));
-            }
-        } while (depth > 0);
     }
 
     /** Parses one value. Returns null for a JSON null, which counts as omitted, as in protobuf's JSON mapping. */
@@ -174,7 +153,7 @@ public class JsonBody implements MessageBodyReader<Record> {
         return elements;
     }
 
-    private static void requireBelowEntryLimit(String name, int entries) {
+    static void requireBelowEntryLimit(String name, int entries) {
         if (entries == ENTRIES_MAX) {
             throw Field.invalid(name, "must have at most %d entries in a JSON body; send fewer".formatted(ENTRIES_MAX));
         }
@@ -201,7 +180,7 @@ public class JsonBody implements MessageBodyReader<Record> {
     }
 
     /** @throws BrokerException for an unpaired surrogate, which cannot be encoded */
-    private static String text(JsonParser parser, String name) {
+    static String text(JsonParser parser, String name) {
         String text = parser.getString();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

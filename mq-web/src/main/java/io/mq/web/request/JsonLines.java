@@ -1,6 +1,8 @@
 package io.mq.web.request;
 
+import io.mq.batch.MessageLine;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import jakarta.json.JsonException;
 import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +22,9 @@ import java.util.function.Consumer;
 public final class JsonLines {
 
     private static final int QUOTED_CHARS = 30;
+
+    private static final String SHAPE_ADVICE = "; each line is a message such as {\"payload\": \"SGk=\"}; delay, deliverAt"
+            + " and durability are query parameters, and 'mq publish' reads other formats";
 
     private final Reader text;
     private final char[] piece = new char[4096];
@@ -33,10 +39,17 @@ public final class JsonLines {
     /**
      * Parses one object at a time, and passes it to the action.
      *
+     * @param encoding the encoding of lines that state none
      * @throws BrokerException if an object is invalid or the action rejects it; the error names the line where it starts
      */
-    public static <T extends Record> void forEach(byte[] body, MediaType mediaType, Class<T> type, Consumer<T> action) {
-        new JsonLines(BodyText.reader(body, mediaType)).split(object -> action.accept(JsonBody.parse(type, object)));
+    public static void forEach(byte[] body, MediaType mediaType, Optional<String> encoding, Consumer<MessageLine> action) {
+        new JsonLines(BodyText.reader(body, mediaType)).split(object -> {
+            MessageLine message = new MessageLine(LineMembers.parse(object), encoding);
+            message.findUnknownMember().ifPresent(name -> {
+                throw Names.unknown("", name, MessageLine.MEMBERS, MessageLine.MEMBERS, SHAPE_ADVICE);
+            });
+            action.accept(message);
+        });
     }
 
     private void split(Consumer<String> action) {
@@ -79,6 +92,8 @@ public final class JsonLines {
                     firstLine,
                     number,
                     Field.invalid("body", "is not valid JSON; check the quotes, commas and braces of this object"));
+        } catch (MessageLine.InvalidMemberException e) {
+            throw at(firstLine, number, BrokerException.of(Reason.INVALID_FIELD, e.getMessage(), Map.of("field", e.member())));
         } catch (BrokerException e) {
             throw at(firstLine, number, e);
         }

@@ -7,7 +7,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The members that a JSON object may have, derived from the components of a record. */
@@ -31,13 +30,10 @@ final class Members<T extends Record> {
 
     private final Constructor<T> constructor;
     private final String advice;
-    private final Set<String> ignored;
 
     private Members(Class<T> type) {
         WrongShapeAdvice declared = type.getAnnotation(WrongShapeAdvice.class);
         advice = declared == null ? "" : "; " + declared.value();
-        IgnoredMembers others = type.getAnnotation(IgnoredMembers.class);
-        ignored = others == null ? Set.of() : Set.of(others.value());
         RecordComponent[] components = type.getRecordComponents();
         fields = Arrays.stream(components)
                 .map(component ->
@@ -77,10 +73,6 @@ final class Members<T extends Record> {
     /** Returns the record's {@link WrongShapeAdvice} as the end of an error message, or an empty string. */
     String advice() {
         return advice;
-    }
-
-    boolean ignores(String name) {
-        return ignored.contains(name);
     }
 
     int count() {

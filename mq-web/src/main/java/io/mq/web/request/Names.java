@@ -63,7 +63,7 @@ final class Names {
         return Field.invalid(truncated(unknown), "is not known here: " + reason);
     }
 
-    private static String truncated(String name) {
+    static String truncated(String name) {
         if (name.isEmpty()) {
             return "''";
         }

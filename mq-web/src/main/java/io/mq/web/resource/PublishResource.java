@@ -6,7 +6,7 @@ import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.session.Session;
 import io.mq.web.representation.BulkJson.BatchAcknowledged;
-import io.mq.web.representation.BulkJson.MessageLine;
+import io.mq.web.representation.BulkJson.Lines;
 import io.mq.web.representation.Encoding;
 import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.MessageJson.Acknowledged;
@@ -92,8 +92,10 @@ public class PublishResource {
             @Context HttpHeaders headers,
             byte[] body) {
         MediaType type = headers.getMediaType();
-        Consumer<BulkPublish> source = messages ->
-                JsonLines.forEach(body, type, MessageLine.class, line -> line.addTo(messages, topic, encoding));
+        Lines lines = new Lines(topic, encoding);
+        Optional<String> chosen = Optional.ofNullable(encoding).map(Encoding::toString);
+        Consumer<BulkPublish> source =
+                messages -> JsonLines.forEach(body, type, chosen, line -> lines.add(line, messages));
         return responder.of(
                 session.publishAll(
                         topic,
@@ -102,7 +104,7 @@ public class PublishResource {
                         MessageJson.due(delay, deliverAt),
                         responder.exchange().executor()),
                 stored -> Response.status(Response.Status.CREATED)
-                        .entity(BatchAcknowledged.of(stored))
+                        .entity(BatchAcknowledged.of(stored, lines))
                         .build());
     }
 

@@ -33,6 +33,26 @@ class BatchRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void responseNamesOnlyAnAssumedEncoding() {
+        String fromCli = "{'topic': 't', 'offset': 1, 'payload': 'shipped'}";
+
+        assertThat(batch(201, "", "{'payload': 'shipped'}" + fromCli)).contains("'assumedEncoding':'base64'");
+        assertThat(batch(201, "", fromCli)).contains("'assumedEncoding':'utf8'");
+        assertThat(batch(201, "?encoding=base64", "{'payload': 'YW\\nJj'}")).doesNotContain("'assumedEncoding'");
+        assertThat(batch(201, "", "{'payload': 'a', 'encoding': 'utf8'}{'payload': {}}")).doesNotContain("'assumedEncoding'");
+    }
+
+    @Test
+    void valuesOtherThanStringsBecomeCompactJson() {
+        String json = "{'a':[1.50,1e3,{},[],null,true],'b':'ä\\n\\'\\u0001'}";
+
+        batch(201, "", "{'key': 1234, 'payload': %s, 'headers': {'a_b': null, 'n': [1]}}".formatted(json.replace(",", " , ")));
+
+        assertThat(get(topic + "/partitions/0/messages/0")).isEqualTo(json);
+        assertThat(fetch(0)).contains("'key':'1234'", "'a_b':''", "'n':'[1]'");
+    }
+
+    @Test
     void keysChooseTheSamePartitionsAsInSinglePublishes() {
         call(200, "PATCH " + topic, "{'partitions': 7}");
         for (int key = 0; key < 5; key++) {
@@ -72,6 +92,9 @@ class BatchRequestsTest extends RequestsThroughFollower {
     void invalidLineIsNamedAndNothingIsStored() {
         assertRefused(400, "{'paylod': ''}", "the closest match is payload");
         assertRefused(400, "{'payload': '!'}", "not valid base64");
+        assertRefused(400, "{'payload': 'hello world'}", "not valid base64");
+        assertRefused(400, "{'payload': '', 'payload': ''}", "more than once");
+        assertRefused(400, "{'payload': '', 'partition': 1e999999999}", "non-negative integer");
         assertRefused(400, "{'payload': ''\n{'payload': ''}", "not valid JSON");
         assertRefused(400, "{'payload': 'a\\", "not valid JSON");
         assertRefused(400, "{'original': {'a': [", "not valid JSON");

@@ -4,39 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import io.mq.batch.MessageLine;
+import io.mq.batch.Record;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Spelling;
+import io.mq.cli.shell.Units;
 import java.util.Base64;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A message in mq's own JSON: written by hand, printed by the CLI, or returned by the REST API. */
+/** Reads a {@link MessageLine} with the CLI's defaults and advice. */
 final class MqJson {
-
-    /** The members that a hand-written message may have. Only the first five are used. The rest may be left over from an export. */
-    private static final List<String> MEMBERS = List.of(
-            "payload",
-            "key",
-            "headers",
-            "encoding",
-            "partition",
-            "topic",
-            "offset",
-            "timestamp",
-            "attempt",
-            "attempts",
-            "cause",
-            "reason");
-
-    /** Members that only the REST API writes. Its default encoding is base64, whereas the CLI's is UTF-8. */
-    private static final List<String> REST_MEMBERS = List.of("messageId", "explanation", "payloadBytes");
 
     private MqJson() {}
 
@@ -50,66 +38,50 @@ final class MqJson {
 
     /** @param given the value of {@code --encoding} */
     static InputMessage read(Json json, Optional<Encoding> given, Consumer<String> warnings) {
-        boolean isExport = json.has("payload")
-                && json.has("headers")
-                && ((json.has("offset") && json.has("timestamp")) || json.has("scheduleId"));
-        boolean isRest = isExport && REST_MEMBERS.stream().anyMatch(json::has);
-        requireWhole(json);
-        // Exports gain members from release to release, and have no typing mistakes.
-        if (!isExport) {
-            requireKnownMembers(json);
+        if (json.members().get("headers") instanceof JsonArray) {
+            json.with("headers", KcatJson.headers(json, UnaryOperator.identity(), warnings));
         }
-        Encoding encoding = json.find("encoding")
-                .map(Encoding::named)
-                .or(() -> given)
-                .orElseGet(() -> unstatedEncoding(json, isRest, warnings));
-        if (isRest && encoding == Encoding.UTF8 && (json.text("key") + json.text("payload")).contains("\ufffd")) {
+        MessageLine line = new MessageLine(membersOf(json, MessageLine.OBJECT_MEMBERS), given.map(Encoding::name));
+        line.findUnknownMember().ifPresent(name -> {
+            throw new IllegalArgumentException("unknown message field '%s'; %s"
+                    .formatted(
+                            PlainText.preview(name.getBytes(UTF_8), 100),
+                            Spelling.advice(name, MessageLine.MEMBERS, JsonObjects.PLAIN_INPUT_HINT)));
+        });
+        if (line.mayHaveLostBytes()) {
             String loss = "U+FFFD may stand for bytes that an export with encoding=utf8 has lost";
             if (given.isEmpty()) {
                 throw new IllegalArgumentException(loss + "; export as base64, or accept it with --encoding utf8");
             }
             warnings.accept(loss);
         }
-        if (json.members().get("headers") instanceof JsonArray) {
-            json.with("headers", KcatJson.headers(json, UnaryOperator.identity(), warnings));
-        }
-        // An exported message's partition is that of its source topic, and may not exist in the target.
-        return new InputMessage(
-                Content.of(json, encoding), isExport || json.has("offset") ? Optional.empty() : partition(json));
-    }
-
-    private static void requireWhole(Json json) {
-        if (json.object("error").has("detail") && !json.has("payload")) {
-            throw new IllegalArgumentException("the export failed here (%s); export again, or remove this line"
-                    .formatted(json.object("error").text("detail")));
-        }
-        if (json.text("truncated").equals("true")) {
-            throw new IllegalArgumentException("the payload is truncated; export it again without 'truncate'");
-        }
-        if (json.has("offset")
-                && json.object("headers").has("mq.damaged")
-                && json.text("payload").isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the message was damaged on disk, so the export lacks its content; remove it");
-        }
-    }
-
-    private static void requireKnownMembers(Json json) {
-        for (String name : json.names()) {
-            if (!MEMBERS.contains(name)) {
-                throw new IllegalArgumentException("unknown message field '%s'; %s"
-                        .formatted(
-                                PlainText.preview(name.getBytes(UTF_8), 100),
-                                Spelling.advice(name, MEMBERS, JsonObjects.PLAIN_INPUT_HINT)));
+        String encoding = line.encoding().orElseGet(() -> unstatedEncoding(json, line.isFromRest(), warnings));
+        Map<String, String> headers = line.headers();
+        line.find("ttl").map(Units::parseDuration).ifPresent(ttl -> {
+            if (ttl.isZero()) {
+                throw new IllegalArgumentException("ttl must be at least 1ms");
             }
-        }
-        if (!json.has("payload") && !json.has("key") && !json.has("headers")) {
-            throw new IllegalArgumentException("\"payload\" is missing; " + JsonObjects.PLAIN_INPUT_HINT);
-        }
+            headers.put(Record.TTL_HEADER, Long.toString(ttl.toMillis()));
+        });
+        return new InputMessage(new Content(line.key(encoding), line.payload(encoding), headers), line.partition());
+    }
+
+    private static Map<String, Object> membersOf(Json json, Set<String> objects) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        json.members().asMap().forEach((name, value) -> {
+            if (value.isJsonObject() && objects.contains(name)) {
+                members.put(name, membersOf(json.object(name), Set.of()));
+            } else if (value instanceof JsonPrimitive text && text.isString()) {
+                members.put(name, text.getAsString());
+            } else {
+                members.put(name, json.find(name).map(MessageLine.Literal::new).orElse(null));
+            }
+        });
+        return members;
     }
 
     /** The REST API of 0.3.0 and earlier does not state the encoding. The CLI states it unless it is UTF-8. */
-    private static Encoding unstatedEncoding(Json json, boolean isRest, Consumer<String> warnings) {
+    private static String unstatedEncoding(Json json, boolean isRest, Consumer<String> warnings) {
         if (isRest) {
             if (!isBase64(json)) {
                 throw new IllegalArgumentException(
@@ -117,14 +89,14 @@ final class MqJson {
             }
             warnings.accept(
                     "this REST export states no encoding, so it is read as base64, the REST default; use --encoding to choose");
-            return Encoding.BASE64;
+            return MessageLine.BASE64;
         }
         // The CLI always prints the topic, so this may be a REST export from which members were removed.
         if (json.has("offset") && !json.has("topic") && !json.text("payload").isEmpty() && isBase64(json)) {
             warnings.accept(
                     "the payload is read as text, but may be base64 from a REST export; use --encoding to choose");
         }
-        return Encoding.UTF8;
+        return MessageLine.UTF8;
     }
 
     /** Returns whether key and payload are base64 exactly as a node writes it. */
@@ -137,12 +109,5 @@ final class MqJson {
         } catch (IllegalArgumentException e) {
             return false;
         }
-    }
-
-    private static Optional<Integer> partition(Json json) {
-        if (json.has("partition") && !json.text("partition").matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("\"partition\" must be a non-negative integer");
-        }
-        return json.find("partition").map(Integer::valueOf);
     }
 }

@@ -64,6 +64,8 @@ class InputMessagesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'payload':'am9i'} | - am9i {} |
+            {'key':1234,'payload':{'a': 1e3},'headers':{'a':null,'n':[1]}} | 1234 {'a':1e3} {a=, n=[1]} |
+            {'payload':'_w','encoding':'base64','ttl':'1s'} | - \\xff {mq.ttl=1000} |
             {'topic':'t',PLACE,'payload':'am9i'} | - am9i {} |
             {PLACE,'payload':'am9i'} | - am9i {} | may be base64
             {REST,'payload':'am9i'} | - job {} | read as base64
