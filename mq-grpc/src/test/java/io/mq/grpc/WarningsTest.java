@@ -32,14 +32,14 @@ class WarningsTest {
     @Test
     void callsWithAFilterWarnAboutAHyphenatedName() throws IOException {
         server.createTopic("t", 1);
-        String group = "consumer_group: 'g' topics: 't' settings {ack_mode: ACK_MODE_QUEUE filter: 'größe-max > 3'}";
+        String group = "consumer_group: 'g' topics: 't' settings {ack_mode: QUEUE filter: 'größe-max > 3'}";
         String queue = "topic: 't' consumer_group: 'g' selector: 'a-b > 3'";
         String search = "topic: 't' criteria {filter: 'a-b > 3'}";
 
         assertThat(warningOf(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), group)).contains("\"gr??e-max\"");
         assertThat(warningOf(MessageQueueServiceGrpc.getReceiveMethod(), queue)).contains("\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), queue + " state: DELIVERY_STATE_READY")).contains("\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getConsumeMethod(), "init {" + queue + " ack_mode: ACK_MODE_QUEUE}")).contains("\"a-b\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), queue + " state: READY")).contains("\"a-b\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getConsumeMethod(), "init {" + queue.replace("topic", "topics") + " ack_mode: QUEUE}")).contains("\"a-b\"");
         assertThat(warningOf(MessageQueueServiceGrpc.getListScheduledMethod(), search)).contains("$.\"a-b\"");
         assertThat(warningOf(MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(), search)).contains("$.\"a-b\"");
     }
