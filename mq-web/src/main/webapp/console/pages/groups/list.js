@@ -2,7 +2,7 @@ import { deadLink, groupLink, lagOf, lagTimeOf, quiet, stateOf } from '../../ui/
 import { compact, count, plural, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Choice, Pager, SearchBox, useList } from '../../ui/list.js';
-import { Card, Empty, Loaded } from '../../ui/parts.js';
+import { Card, Empty, Loaded, Text } from '../../ui/parts.js';
 import { sorted, Table } from '../../ui/table.js';
 
 const STATES = [
@@ -17,7 +17,7 @@ const COLUMNS = [
   { label: 'Group', sort: 'name', cell: group => groupLink(group.name) },
   { label: 'State', cell: stateOf },
   { label: 'Kind', look: 'minor muted', cell: group => words(group.ackMode) },
-  { label: 'Topics', look: 'minor muted short', cell: group => group.topics.join(', ') },
+  { label: 'Topics', look: 'minor muted short', cell: group => html`<${Text} value=${group.topics.join(', ')} />` },
   sorted('Members', 'members', quiet(count), 'minor'),
   sorted('Out/s', 'consumedPerSecond', quiet(compact), 'minor'),
   { label: 'Lag', sort: 'lag', look: 'number', cell: lagOf },

@@ -77,7 +77,7 @@ const assignmentOf = ({ topic, partitions }) => html`<div>${topicLink(topic)} ${
 const MEMBER_COLUMNS = [
   { label: 'Member', cell: member => html`<${Text} value=${member.consumerId} />` },
   { label: 'Client', cell: clientOf },
-  { label: 'User', look: 'minor', cell: member => html`<${Text} value=${member.user ?? '–'} />` },
+  { label: 'User', look: 'minor short', cell: member => html`<${Text} value=${member.user ?? '–'} />` },
   { label: 'Version', look: 'minor short muted', cell: member => html`<${Text} value=${member.clientVersion ?? '–'} />` },
   { label: 'Topics and partitions', look: 'prose', cell: member => member.topics.map(assignmentOf) },
   { label: 'Joined', look: 'muted', cell: member => time(member.joinedAt) },

@@ -15,6 +15,16 @@ final class ConnectionConsoleChecks {
 
     private static final String USER_AGENT = "<b>packer</b>/2.1";
 
+    private static final String OVERFLOW_WITH_LONG_NAMES = """
+            const table = document.querySelector('.table');
+            const row = table.querySelector('tbody tr').cloneNode(true);
+            row.querySelectorAll('.short bdi').forEach(text => text.append('x'.repeat(100)));
+            table.querySelector('tbody').append(row);
+            const overflow = table.scrollWidth - table.clientWidth;
+            row.remove();
+            return overflow;
+            """;
+
     private ConnectionConsoleChecks() {}
 
     static void findAndClose(Browser browser, Api api, ManagedChannelBuilder<?> builder) throws IOException {
@@ -32,6 +42,7 @@ final class ConnectionConsoleChecks {
             browser.use(ScreenProfile.WIDE_LIGHT)
                     .fill("Filter by any text", "porters")
                     .sees("1 connection");
+            assertThat(browser.run(OVERFLOW_WITH_LONG_NAMES)).isEqualTo(0L);
             browser.press((String) browser.run("return document.querySelector('tbody a').textContent"));
             browser.sees("Consume trolley porters 1", USER_AGENT).check("connection");
             browser.press("Close connection").sees("other members of porters").check("connection-close");
