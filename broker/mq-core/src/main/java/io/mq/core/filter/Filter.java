@@ -1,5 +1,7 @@
 package io.mq.core.filter;
 
+import java.util.Collections;
+import java.util.Set;
 import io.mq.batch.Record;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,30 +15,34 @@ import java.util.regex.Pattern;
  */
 public final class Filter {
 
-    public static final Filter ALL = new Filter("", message -> true, false, 0, null);
+    public static final Filter ALL = new Filter("", message -> true, false, 0, 0, null);
 
     /**
      * The maximum filter length. It allows a list of a hundred UUIDs, and also bounds the evaluation cost per message.
      */
     static final int LENGTH_MAX = 4096;
 
+    /** The maximum length of a consumer's selector. Camel needs about 60 characters per outstanding request. */
+    private static final int SELECTOR_LENGTH_MAX = 256 << 10;
+
     private static final String STRICT_PREFIX = "jms:";
-    private static final Pattern BY_CORRELATION_ID =
-            Pattern.compile("(?:jms:)?[\\s(]*+JMSCorrelationID\\s*+=\\s*+'([^']*+)'[\\s)]*+");
+    
 
     private final String text;
     private final Expression condition;
     private final boolean usesAttempt;
     private final int heapBytes;
+private final int cost;
 
     /** Null unless the filter belongs to a search. */
     private final SearchNames searchNames;
 
-    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes, SearchNames searchNames) {
+    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes, int cost, SearchNames searchNames) {
         this.text = text;
         this.condition = condition;
         this.usesAttempt = usesAttempt;
         this.heapBytes = heapBytes;
+this.cost = cost;
         this.searchNames = searchNames;
     }
 
@@ -46,35 +52,34 @@ public final class Filter {
      * @throws io.mq.core.error.BrokerException {@code INVALID_FIELD}, with the 1-based {@code position} of the error
      */
     public static Filter parse(String text) {
-        return parse("filter", text);
+        return parse("filter", text, LENGTH_MAX, null);
     }
 
-    /** Like {@link #parse(String)}, with the name of the request field for error messages. */
-    public static Filter parse(String field, String text) {
-        return parse(field, text, null);
+    /** Like {@link #parse(String)}, for a selector. It is not stored, so its sets of strings may be much larger. */
+    public static Filter parseSelector(String text) {
+        return parse("selector", text, SELECTOR_LENGTH_MAX, null);
     }
 
     /** Like {@link #parse(String)}, but names of the default dialect can also be fields of a JSON payload. */
     public static Filter parseForSearch(String text) {
-        return parse("filter", text, text.startsWith(STRICT_PREFIX) ? null : new SearchNames());
+        return parse("filter", text, LENGTH_MAX, text.startsWith(STRICT_PREFIX) ? null : new SearchNames());
     }
 
-    private static Filter parse(String field, String text, SearchNames searchNames) {
+    private static Filter parse(String field, String text, int lengthMax, SearchNames searchNames) {
         boolean isStrict = text.startsWith(STRICT_PREFIX);
         String body = isStrict ? text.substring(STRICT_PREFIX.length()) : text;
         if (text.isBlank()) {
             return ALL;
         }
-        if (text.length() > LENGTH_MAX) {
-            throw Tokens.refusal(
-                    field, text, LENGTH_MAX, "a filter may have at most " + LENGTH_MAX + " characters; shorten it");
+        if (text.length() > lengthMax) {
+ throw Tokens.refusal(field, text, lengthMax, "a " + field + " may have at most " + lengthMax + " characters; shorten it");
         }
         if (body.isBlank()) {
             return ALL;
         }
         Parser parser = new Parser(field, body, isStrict, searchNames);
         Expression condition = parser.parse();
-        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length(), searchNames);
+        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length(), parser.cost(), searchNames);
     }
 
     /** Returns whether the result for a message can change from one delivery attempt to the next. */
@@ -91,11 +96,16 @@ public final class Filter {
         return heapBytes;
     }
 
-    /** Returns the id if the whole filter is {@code JMSCorrelationID = 'id'}. */
-    public Optional<String> correlationId() {
-        return Optional.of(BY_CORRELATION_ID.matcher(text))
-                .filter(Matcher::matches)
-                .map(found -> found.group(1));
+    /** Returns the cost of testing a message, as the number of characters outside sets of strings. */
+    public int cost() {
+        return cost;
+    }
+
+    /** Returns the ids if the whole filter is {@code JMSCorrelationID = 'a' OR ...}, and no ids otherwise. */
+    public Set<String> correlationIds() {
+        return condition instanceof Equalities chain && chain.operand().name().equals(JmsFields.CORRELATION_ID)
+                ? Collections.unmodifiableSet(chain.texts())
+                : Set.of();
     }
 
     /** Returns the source text, which is empty for {@link #ALL}. */

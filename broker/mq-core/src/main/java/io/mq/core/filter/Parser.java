@@ -73,7 +73,11 @@ final class Parser {
         return (tokens.count() + patternChars) * NODE_HEAP_BYTES;
     }
 
-    boolean usesAttempt() {
+    int cost() {
+ return tokens.cost();
+}
+
+boolean usesAttempt() {
         return usesAttempt;
     }
 
@@ -94,11 +98,17 @@ final class Parser {
         if (!tokens.isAt(operator)) {
             return first;
         }
+        boolean isOr = operator.equals("OR");
         List<Expression> parts = new ArrayList<>(List.of(require(ValueType.CONDITION, first)));
-        while (tokens.tryTake(operator)) {
-            parts.add(require(ValueType.CONDITION, operand.get()));
+        for (int cost = tokens.cost(); tokens.tryTake(operator); cost = tokens.cost()) {
+            Expression part = require(ValueType.CONDITION, operand.get());
+            if (isOr && parts.get(parts.size() - 1) instanceof Equalities chain && chain.tryAdd(part)) {
+                tokens.resetCost(cost);
+            } else {
+                parts.add(part);
+            }
         }
-        return new Term(ValueType.CONDITION, first.place(), decidedBy(operator.equals("OR"), parts));
+        return new Term(ValueType.CONDITION, first.place(), parts.size() == 1 ? parts.get(0) : decidedBy(isOr, parts));
     }
 
     /**
@@ -197,6 +207,11 @@ final class Parser {
 
     private Expression equality(Term left, boolean wanted, Term right) {
         Expression other = left.type() == ValueType.ANY ? right.value() : require(left.type(), right);
+        // A search is exempt, because it converts the string when it meets a JSON number.
+        if (wanted && searchNames == null && left.isName() && other instanceof Term.Constant constant
+                && Values.unwrapped(constant.value()) instanceof String text) {
+            return new Equalities(left, new HashSet<>(Set.of(text)));
+        }
         return message -> Values.equal(left.value().of(message), other.of(message), wanted);
     }
 
@@ -217,8 +232,10 @@ final class Parser {
 
     private Expression inTexts(Expression value) {
         Set<String> texts = new HashSet<>();
+        int cost = tokens.cost();
         do {
             texts.add(text());
+            tokens.resetCost(cost);
         } while (tokens.tryTake(","));
         return message -> Values.test(value.of(message), texts::contains);
     }
@@ -335,9 +352,9 @@ final class Parser {
     private Term named(String name, int place) {
         names++;
         usesAttempt |= name.equals("JMSXDeliveryCount") || (!isStrict && name.equals("attempt"));
-        return isStrict
-                ? Term.strictlyNamed(name, place)
+        Term term = isStrict ? Term.strictlyNamed(name, place)
                 : Term.named(name, place, searchNames == null ? Term::header : this::field);
+ return term.withName(name);
     }
 
     private Term header(String name, int place) {
@@ -345,7 +362,7 @@ final class Parser {
         if (searchNames != null) {
             searchNames.addHeader(name);
         }
-        return Term.header(name, place);
+        return Term.header(name, place).withName('"' + name + '"');
     }
 
     private Term field(String name, int place) {

@@ -50,7 +50,7 @@ public final class SearchNames {
                     String header = message.header(name);
                     return header != null ? header : message.fields().at(path).get(0);
                 };
-        return new Term(ValueType.ANY, place, value, true);
+        return new Term(ValueType.ANY, place, value);
     }
 
     Fields fieldsOf(Record record) {

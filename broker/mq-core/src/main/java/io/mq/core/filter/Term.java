@@ -8,9 +8,9 @@ import java.util.function.BiFunction;
  * A parsed part of a filter.
  *
  * @param place the index in the filter's text at which the term begins
- * @param isName whether the term is a single identifier
+ * @param name the identifier as written, or empty unless the term is a single identifier
  */
-record Term(ValueType type, int place, Expression value, boolean isName) {
+record Term(ValueType type, int place, Expression value, String name) {
     enum ValueType {
         CONDITION("a condition"),
         NUMBER("a number"),
@@ -25,27 +25,42 @@ record Term(ValueType type, int place, Expression value, boolean isName) {
         }
     }
 
+    record Constant(Object value) implements Expression {
+        @Override
+        public Object of(Candidate message) {
+            return value;
+        }
+    }
+
     Term(ValueType type, int place, Expression value) {
-        this(type, place, value, false);
+        this(type, place, value, "");
+    }
+
+    boolean isName() {
+        return !name.isEmpty();
+    }
+
+    Term withName(String identifier) {
+        return new Term(type, place, value, identifier);
     }
 
     static Term constant(ValueType type, int place, Object value) {
-        return new Term(type, place, message -> value);
+        return new Term(type, place, new Constant(value));
     }
 
     static Term header(String name, int place) {
-        return name(ValueType.ANY, place, message -> message.header(name));
+        return new Term(ValueType.ANY, place, message -> message.header(name));
     }
 
     /** Resolves an identifier of the default dialect. {@code unreserved} resolves those without a fixed meaning. */
     static Term named(String name, int place, BiFunction<String, Integer, Term> unreserved) {
         return switch (name) {
-            case "key", "JMSXGroupID" -> name(ValueType.ANY, place, Candidate::key);
-            case "attempt", "JMSXDeliveryCount" -> name(ValueType.NUMBER, place, Candidate::attempt);
-            case "timestamp", "JMSTimestamp" -> name(ValueType.NUMBER, place, Candidate::appendTimeMillis);
-            case "JMSDeliveryMode" -> name(ValueType.TEXT, place, message -> "PERSISTENT");
+            case "key", "JMSXGroupID" -> new Term(ValueType.ANY, place, Candidate::key);
+            case "attempt", "JMSXDeliveryCount" -> new Term(ValueType.NUMBER, place, Candidate::attempt);
+            case "timestamp", "JMSTimestamp" -> new Term(ValueType.NUMBER, place, Candidate::appendTimeMillis);
+            case "JMSDeliveryMode" -> new Term(ValueType.TEXT, place, message -> "PERSISTENT");
             case "JMSPriority" ->
-                name(ValueType.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
+                new Term(ValueType.ANY, place, message -> Objects.requireNonNullElse(message.header(name), "4"));
             default -> unreserved.apply(name, place);
         };
     }
@@ -53,19 +68,17 @@ record Term(ValueType type, int place, Expression value, boolean isName) {
     /** Resolves an identifier of the strict dialect. */
     static Term strictlyNamed(String name, int place) {
         return switch (name) {
-            case "JMSXGroupID" -> name(ValueType.ANY, place, message -> Text.orNull(message.key()));
-            case "JMSXDeliveryCount" -> name(ValueType.NUMBER, place, Candidate::attempt);
-            case "JMSTimestamp" -> name(ValueType.NUMBER, place, JmsFields::timestamp);
-            case "JMSPriority" -> name(ValueType.NUMBER, place, message -> JmsFields.priority(message.record()));
-            case "JMSDeliveryMode" -> name(ValueType.TEXT, place, JmsFields::deliveryMode);
-            case "JMSMessageID" -> name(ValueType.ANY, place, JmsFields::messageId);
+            case "JMSXGroupID" -> new Term(ValueType.ANY, place, message -> Text.orNull(message.key()));
+            case "JMSXDeliveryCount" -> new Term(ValueType.NUMBER, place, Candidate::attempt);
+            case "JMSTimestamp" -> new Term(ValueType.NUMBER, place, JmsFields::timestamp);
+            case "JMSPriority" -> new Term(ValueType.NUMBER, place, message -> JmsFields.priority(message.record()));
+            case "JMSDeliveryMode" -> new Term(ValueType.TEXT, place, JmsFields::deliveryMode);
+            case "JMSMessageID" -> new Term(ValueType.ANY, place, JmsFields::messageId);
             case "JMSType", JmsFields.CORRELATION_ID ->
-                name(ValueType.ANY, place, message -> Text.orNull(message.header(name)));
-            default -> name(ValueType.ANY, place, message -> JmsFields.property(message, name));
+                new Term(ValueType.ANY, place, message -> Text.orNull(message.header(name)));
+            default -> new Term(ValueType.ANY, place, message -> JmsFields.property(message, name));
         };
     }
 
-    private static Term name(ValueType type, int place, Expression value) {
-        return new Term(type, place, value, true);
-    }
+    
 }

@@ -40,7 +40,8 @@ final class Tokens {
     private final boolean isStrict;
     private final boolean hasPaths;
     private int count;
-    private int start;
+    private int freeChars;
+private int start;
     private int end;
     private Kind kind;
     private String value;
@@ -65,6 +66,16 @@ final class Tokens {
     /** Returns the index at which the next token begins. */
     int place() {
         return start;
+    }
+
+    /** Returns the characters consumed so far, except those that only added strings to a set. */
+    int cost() {
+        return start - freeChars;
+    }
+
+    /** Returns to an earlier {@link #cost}, because the text since then only added strings to a set. */
+    void resetCost(int cost) {
+        freeChars = start - cost;
     }
 
     boolean isAt(String symbol) {
@@ -110,6 +121,10 @@ final class Tokens {
         start = end;
         while (start < text.length() && Character.isWhitespace(text.charAt(start))) {
             start++;
+        }
+        if (cost() > Filter.LENGTH_MAX) {
+            throw refusal(start, "a selector may have at most " + Filter.LENGTH_MAX
+                    + " characters besides IN lists of strings and chains such as id = 'a' OR id = 'b'; shorten it");
         }
         if (start == text.length()) {
             kind = Kind.END;

@@ -43,7 +43,7 @@ final class Values {
         return unwrapped(value) instanceof String text ? condition.test(text) : null;
     }
 
-    private static Object unwrapped(Object value) {
+    static Object unwrapped(Object value) {
         return value instanceof Text text ? text.value : value;
     }
 

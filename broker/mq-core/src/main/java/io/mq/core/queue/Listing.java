@@ -44,7 +44,7 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
         }
 
         public Request withSelector(String text) {
-            return new Request(state, failure, Filter.parse("selector", text), size, token);
+            return new Request(state, failure, Filter.parseSelector(text), size, token);
         }
 
         static List<Status> statusesOf(DeliveryState state) {

@@ -68,7 +68,7 @@ abstract class Member {
         Filter selector = request.selection().selector();
         reservedBytes = selector.isAll()
                 ? 0
-                : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.EMPTY_HEAP_BYTES;
+                : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.emptyHeapBytes(selector);
         context.memory().reserveSelection(reservedBytes);
     }
 

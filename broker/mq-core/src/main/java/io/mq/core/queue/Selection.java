@@ -14,7 +14,7 @@ public record Selection(Filter selector, boolean isByPriority, boolean hasKeyAff
 
     /** @throws io.mq.core.error.BrokerException {@code INVALID_FIELD} if the selector is invalid */
     public static Selection parse(String selector, boolean isByPriority, boolean hasKeyAffinity) {
-        return new Selection(Filter.parse("selector", selector), isByPriority, hasKeyAffinity);
+        return new Selection(Filter.parseSelector(selector), isByPriority, hasKeyAffinity);
     }
 
     boolean isPlain() {

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import java.util.Arrays;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead.Entry;
@@ -29,7 +30,7 @@ import java.util.function.IntPredicate;
  */
 final class SelectionIndex {
     /** The heap size of an index without matches. */
-    static final int EMPTY_HEAP_BYTES = 600;
+    private static final int EMPTY_HEAP_BYTES = 600;
 
     /** An index may grow to this size even when memory is short, so that its members make progress. */
     private static final int ASSURED_HEAP_BYTES = 5000;
@@ -54,7 +55,7 @@ final class SelectionIndex {
 
     private final Selection selection;
     private final StateMemory memory;
-    private final IntPredicate mayMatch;
+    private final int[] idHashes;
     private final Set<Member> members = new HashSet<>();
     private final Map<Long, Member> ownersOldestFirst = new LinkedHashMap<>();
     private Basis basis;
@@ -69,12 +70,18 @@ final class SelectionIndex {
     SelectionIndex(Selection selection, StateMemory memory) {
         this.selection = selection;
         this.memory = memory;
-        this.mayMatch = selection
-                .selector()
-                .correlationId()
-                .map(SelectionIndex::hashOf)
-                .<IntPredicate>map(hash -> digest -> digest == 0 || (digest & ~PRIORITY_MASK) == hash)
-                .orElse(digest -> true);
+        this.idHashes = selection.selector().correlationIds().stream()
+                .mapToInt(SelectionIndex::hashOf)
+                .sorted()
+                .toArray();
+    }
+
+    static int emptyHeapBytes(Filter selector) {
+        return EMPTY_HEAP_BYTES + selector.correlationIds().size() * Integer.BYTES;
+    }
+
+    private boolean mayMatch(int digest) {
+        return digest == 0 || idHashes.length == 0 || Arrays.binarySearch(idHashes, digest & ~PRIORITY_MASK) >= 0;
     }
 
     private static int hashOf(String correlationId) {
@@ -169,7 +176,7 @@ final class SelectionIndex {
     }
 
     private void examineSlice(SelectionScan scan) {
-        List<Entry> entries = scan.lookahead.entries(cursor, mayMatch, SLICE);
+        List<Entry> entries = scan.lookahead.entries(cursor, this::mayMatch, SLICE);
         for (Entry entry : entries) {
             if (!scan.hasBudget()) {
                 return;

@@ -58,7 +58,7 @@ final class SelectionScan {
     }
 
     void charge(Selection selection) {
-        work += WORK_PER_MESSAGE + selection.selector().text().length();
+        work += WORK_PER_MESSAGE + selection.selector().cost();
     }
 
     /** Returns the download that the latest unfinished read needs. */

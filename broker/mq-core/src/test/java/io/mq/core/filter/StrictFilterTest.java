@@ -96,7 +96,7 @@ class StrictFilterTest {
                 "i + 1"
             })
     void isRefused(String selector) {
-        assertThatThrownBy(() -> Filter.parse("selector", "jms:" + selector))
+        assertThatThrownBy(() -> Filter.parseSelector( "jms:" + selector))
                 .hasMessageStartingWith("selector is invalid at character");
     }
 
@@ -112,11 +112,10 @@ class StrictFilterTest {
 
     @Test
     void correlationIdIsRecognizedOnlyAsTheWholeFilter() {
-        assertThat(Filter.parse("jms:(JMSCorrelationID = 'a b')").correlationId())
+        assertThat(Filter.parse("jms:(JMSCorrelationID = 'a b')").correlationIds())
                 .contains("a b");
-        assertThat(Filter.parse("jms:JMSCorrelationID = 'a' OR x = 'b'").correlationId())
+        assertThat(Filter.parse("jms:JMSCorrelationID = 'a' OR x = 'b'").correlationIds())
                 .isEmpty();
-        assertThat(Filter.parse("jms:JMSCorrelationID = 'a''b'").correlationId())
-                .isEmpty();
-    }
+        assertThat(Filter.parse("jms:JMSCorrelationID = 'a''b'").correlationIds()).containsExactly("a'b");
+}
 }
