@@ -17,7 +17,7 @@ import java.util.List;
  * restores the names.
  */
 final class DeadLetter {
-    private static final String PREFIX = "mq.dead.";
+    private static final String PREFIX = Record.DEAD_LETTER_PREFIX;
     private static final String EARLIER = PREFIX + "earlier.";
     private static final String REASON = PREFIX + "reason";
 
