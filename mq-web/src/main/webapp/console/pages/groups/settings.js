@@ -19,7 +19,7 @@ const FILTER = { name: 'filter', label: 'Filter', mayBeEmpty: true, hint: "A sel
 const OF_A_QUEUE = [
   FILTER,
   { name: 'lease', label: 'Lease', hint: 'How long a consumer has for a message.' },
-  { name: 'maxAttempts', label: 'Attempts', hint: 'How often a message may fail.' },
+  { name: 'maxAttempts', label: 'Attempts', hint: 'How often a message may fail; -1 for no limit.' },
   {
     name: 'afterLastAttempt',
     label: 'After the last attempt',

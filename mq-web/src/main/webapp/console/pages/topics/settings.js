@@ -32,6 +32,7 @@ const CONFIG = [
   { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
   { name: 'deleteSettled', label: 'Delete settled', options: YES_OR_NO, hint: 'Deletes messages that no group still needs.' },
   { name: 'validateCompressed', label: 'Validate compressed', options: YES_OR_NO, hint: 'Looks into each batch.' },
+  { name: 'destination', label: 'JMS destination', mayBeEmpty: true, hint: 'Refuses all others: queue://orders.' },
 ];
 
 export function CreateTopic() {

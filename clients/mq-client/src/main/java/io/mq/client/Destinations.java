@@ -1,5 +1,6 @@
 package io.mq.client;
 
+import io.mq.batch.NameEscapes;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.IdempotentCall;
 import io.mq.proto.EnsureDestinationRequest;
@@ -33,7 +34,7 @@ public final class Destinations {
 
     /** Like {@link #ensureQueue(String, boolean)}, with the delivery attempts of a new group; 0 for the default. */
     public void ensureQueue(String name, boolean create, int maxAttempts) {
-        ensure(name, true, create, maxAttempts);
+        ensure(name, "", true, create, maxAttempts);
     }
 
     /**
@@ -43,15 +44,26 @@ public final class Destinations {
      *     missing topic fails with {@code TOPIC_NOT_FOUND}.
      */
     public void ensureTopic(String name, boolean create) {
-        ensure(name, false, create, 0);
+        ensure(name, "", false, create, 0);
     }
 
-    private void ensure(String name, boolean isQueue, boolean create, int maxAttempts) {
+    /**
+     * Like {@link #ensureQueue} or {@link #ensureTopic}, but reserves a new topic for this destination.
+     *
+     * @param unescapedName a Jakarta Messaging name, such as {@code jms/orders} for the topic {@code jms_2Forders}
+     * @throws MqException {@code TOPIC_EXISTS} if the topic is reserved for another name or kind of destination
+     */
+    public void ensureReserved(String unescapedName, boolean isQueue, boolean create, int maxAttempts) {
+        ensure(NameEscapes.ofDestination(unescapedName), unescapedName, isQueue, create, maxAttempts);
+    }
+
+    private void ensure(String name, String unescapedName, boolean isQueue, boolean create, int maxAttempts) {
         IdempotentCall.await(
                 connection,
                 MessageQueueServiceGrpc.getEnsureDestinationMethod(),
                 EnsureDestinationRequest.newBuilder()
                         .setName(name)
+                        .setUnescapedName(unescapedName)
                         .setQueue(isQueue)
                         .setCreate(create)
                         .setMaxAttempts(maxAttempts)

@@ -69,7 +69,7 @@ public final class GroupSettings {
         return Fields.optional(proto.hasLease(), Times.of(proto.getLease()));
     }
 
-    /** Sets the maximum number of delivery attempts per message, from 1 to 10,000. Default: 5. */
+    /** Sets the maximum number of delivery attempts per message: 1 to 10,000, or -1 for no limit. Default: 5. */
     public GroupSettings withMaxAttempts(int maxAttempts) {
         return new GroupSettings(proto.toBuilder().setMaxAttempts(maxAttempts));
     }

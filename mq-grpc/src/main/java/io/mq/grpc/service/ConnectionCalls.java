@@ -77,7 +77,7 @@ public final class ConnectionCalls {
                 MessageQueueServiceGrpc.getEnsureDestinationMethod(),
                 handler(
                         (session, request) -> session.ensureDestination(
-                                request.getName(), request.getQueue(), request.getCreate(), request.getMaxAttempts()),
+                                request.getName(), request.getUnescapedName(), request.getQueue(), request.getCreate(), request.getMaxAttempts()),
                         done -> EnsureDestinationResponse.getDefaultInstance()));
         return methods.build();
     }

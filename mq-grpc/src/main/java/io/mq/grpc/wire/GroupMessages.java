@@ -110,7 +110,7 @@ public final class GroupMessages {
                 .setFilter(settings.filter())
                 .setLease(Times.toProto(settings.lease()))
                 .setPrefetch(settings.prefetch())
-                .setMaxAttempts(retries.maxAttempts())
+                .setMaxAttempts(retries.shownMaxAttempts())
                 .setBackoff(Times.toProto(retries.backoff()))
                 .setBackoffMax(Times.toProto(retries.backoffMax()))
                 .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(

@@ -38,7 +38,10 @@ public final class TopicMessages {
                                         config.getLocalRetention()))
                 .withOptional(
                         TopicSetting.DELETE_SETTLED,
-                        config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty());
+                        config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty())
+                .withOptional(
+                        TopicSetting.DESTINATION,
+                        config.hasDestination() ? Optional.of(config.getDestination()) : Optional.empty());
     }
 
     static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -50,6 +53,7 @@ public final class TopicMessages {
         config.get(TopicSetting.TTL).map(Times::toProto).ifPresent(response::setTtl);
         config.get(TopicSetting.KEEP_UNSETTLED).ifPresent(response::setKeepUnsettled);
         config.get(TopicSetting.DELETE_SETTLED).ifPresent(response::setDeleteSettled);
+        config.get(TopicSetting.DESTINATION).ifPresent(response::setDestination);
         config.localRetention().map(Times::toProto).ifPresent(response::setLocalRetention);
         return response.build();
     }

@@ -299,7 +299,8 @@ public final class GroupJson {
             @Within(min = 1, max = GroupSettings.PREFETCH_MAX)
             Integer prefetch,
 
-            @Schema(minimum = "1", maximum = "10000", description = "Initially 5") @Within(min = 1, max = 10_000)
+            @Schema(minimum = "-1", maximum = "10000", description = "At least 1, or -1 for no limit; initially 5")
+            @Within(min = -1, max = 10_000)
             Integer maxAttempts,
 
             @Schema(
@@ -341,7 +342,7 @@ public final class GroupJson {
                     settings.filter(),
                     DurationText.format(settings.lease()),
                     settings.prefetch(),
-                    retries.maxAttempts(),
+                    retries.shownMaxAttempts(),
                     DurationText.format(retries.backoff()),
                     DurationText.format(retries.backoffMax()),
                     EnumNames.of(retries.afterLastAttempt()),
@@ -358,6 +359,9 @@ public final class GroupJson {
         }
 
         public GroupSettings.Change toChange() {
+            if (Objects.equals(maxAttempts, 0)) {
+                throw Field.invalid("maxAttempts", "must be at least 1, or -1 for no limit");
+            }
             return new GroupSettings.Change(
                     Optional.ofNullable(ackMode)
                             .map(text -> EnumNames.read("ackMode", text, GroupRecord.Kind.values())),

@@ -57,7 +57,12 @@ public final class TopicJson {
             @Schema(
                     description =
                             "Enables tiered storage: how long the nodes keep segments that are in the object store. A duration, or off to remove the setting")
-            String localRetention) {
+            String localRetention,
+
+            @Schema(
+                    description =
+                            "The only Jakarta Messaging destination that may use the topic: queue://NAME or topic://NAME. The empty string removes the setting")
+            String destination) {
 
         public static TopicConfig read(TopicSettings config) {
             if (config == null) {
@@ -77,7 +82,8 @@ public final class TopicJson {
                     .withOptional(
                             TopicSetting.LOCAL_RETENTION,
                             Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan))
-                    .withOptional(TopicSetting.DELETE_SETTLED, Optional.ofNullable(config.deleteSettled));
+                    .withOptional(TopicSetting.DELETE_SETTLED, Optional.ofNullable(config.deleteSettled))
+                    .withOptional(TopicSetting.DESTINATION, Optional.ofNullable(config.destination));
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -113,7 +119,8 @@ public final class TopicJson {
                     shown(config.get(TopicSetting.TTL)),
                     config.get(TopicSetting.KEEP_UNSETTLED).orElse(null),
                     config.get(TopicSetting.DELETE_SETTLED).orElse(null),
-                    config.localRetention().map(DurationText::format).orElse(null));
+                    config.localRetention().map(DurationText::format).orElse(null),
+                    config.get(TopicSetting.DESTINATION).orElse(null));
         }
     }
 

@@ -26,11 +26,11 @@ class TopicJsonTest {
     @Test
     void settingsRoundTripThroughJson() {
         assertMeans(
-                new TopicSettings("7d", 1000L, 10, true, null, null, null, null),
+                new TopicSettings("7d", 1000L, 10, true, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(Duration.ofDays(7)), OptionalLong.of(1000), OptionalInt.of(10), Optional.of(true)));
         assertMeans(
-                new TopicSettings("forever", 0L, null, null, null, null, null, null),
+                new TopicSettings("forever", 0L, null, null, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(TopicConfig.FOREVER),
                         OptionalLong.of(TopicConfig.UNLIMITED),
@@ -40,11 +40,11 @@ class TopicJsonTest {
 
     @Test
     void falseDiffersFromOmitted() {
-        assertMeans(new TopicSettings(null, null, null, false, null, null, null, null), validating(false));
+        assertMeans(new TopicSettings(null, null, null, false, null, null, null, null, null), validating(false));
         assertMeans(
-                new TopicSettings(null, null, null, null, null, false, true, null),
+                new TopicSettings(null, null, null, null, null, false, true, null, null),
                 TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, false).with(TopicSetting.DELETE_SETTLED, true));
-        assertMeans(new TopicSettings(null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
+        assertMeans(new TopicSettings(null, null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
     }
 
     @Test
@@ -54,8 +54,8 @@ class TopicJsonTest {
 
     @Test
     void zeroLocalRetentionDiffersFromOff() {
-        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "0"));
-        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off"));
+        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "0", null));
+        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off", null));
 
         assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
                 .contains(Duration.ZERO);

@@ -108,9 +108,12 @@ public final class TopicConfig {
         return edited(copy -> copy.put(setting.tag(), setting.checked(value)));
     }
 
-    /** Applies a requested change: like {@link #plus}, but a local retention of {@link #FOREVER} is removed. */
+    /** Applies a requested change: like {@link #plus}, but a value that stands for "none" removes its setting. */
     public TopicConfig with(TopicConfig change) {
-        return plus(change).edited(copy -> copy.remove(TopicSetting.LOCAL_RETENTION.tag(), FOREVER));
+        return plus(change).edited(copy -> {
+            copy.remove(TopicSetting.LOCAL_RETENTION.tag(), FOREVER);
+            copy.remove(TopicSetting.DESTINATION.tag(), "");
+        });
     }
 
     /** Returns a copy with the given value, or without the setting if the value is empty. */

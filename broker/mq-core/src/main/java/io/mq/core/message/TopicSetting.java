@@ -25,6 +25,7 @@ public final class TopicSetting<T> {
     private static final Encoding<Long> LONG = new Encoding<>(Long.class, Packer::add, Unpacker::nextLong);
     private static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
     private static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
+    private static final Encoding<String> TEXT = new Encoding<>(String.class, Packer::add, Unpacker::nextText);
 
     private static final Map<Integer, TopicSetting<?>> BY_TAG = new LinkedHashMap<>();
 
@@ -64,6 +65,17 @@ public final class TopicSetting<T> {
 
     /** Whether a compressed batch is decompressed and validated before it is stored. */
     public static final TopicSetting<Boolean> VALIDATE_COMPRESSED = declareFlag(8, 1, "validateCompressed");
+
+    /** The only {@link DestinationName} that may use the topic. In a change, the empty string removes the setting. */
+    public static final TopicSetting<String> DESTINATION = declare(
+            9,
+            9,
+            "destination",
+            TEXT,
+            Optional.empty(),
+            text -> text.isEmpty()
+                    ? text
+                    : DestinationName.parse(Packer.asStored(text)).toString());
 
     private final int tag;
     private final int level;

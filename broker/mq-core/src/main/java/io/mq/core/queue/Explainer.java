@@ -11,6 +11,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Names;
 import io.mq.core.message.Place;
+import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
 import io.mq.core.state.group.GroupOffset;
@@ -204,10 +205,9 @@ final class Explainer {
     }
 
     private String text(Backlog backlog, Item item, Instant time) {
-        String attempt = "attempt %d of %d"
-                .formatted(
-                        item.attempts() + 1,
-                        context.state().settings(group).retries().maxAttempts());
+        RetryPolicy retries = context.state().settings(group).retries();
+        String attempt =
+                "attempt " + (item.attempts() + 1) + (retries.isUnlimited() ? "" : " of " + retries.maxAttempts());
         return switch (item.status()) {
             case READY ->
                 "The message is ready for %s%s. %s"

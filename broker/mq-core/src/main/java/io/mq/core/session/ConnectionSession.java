@@ -71,10 +71,16 @@ public final class ConnectionSession {
 
     /** @param maxAttempts for a queue's new group; 0 for the default */
     public CompletableFuture<Void> ensureDestination(String name, boolean isQueue, boolean mayCreate, int maxAttempts) {
+        return ensureDestination(name, "", isQueue, mayCreate, maxAttempts);
+    }
+
+    /** Also reserves a new topic for this destination, unless {@code unescapedName} is empty. */
+    public CompletableFuture<Void> ensureDestination(
+            String name, String unescapedName, boolean isQueue, boolean mayCreate, int maxAttempts) {
         authorizer.requireVisible(Kind.TOPIC, name);
         Optional<GroupSettings.Change> queue =
                 isQueue ? Optional.of(Destinations.settings("", maxAttempts)) : Optional.empty();
-        return connections.destinations().ensure(new AuthorizedRequester(), name, queue, mayCreate);
+        return connections.destinations().ensure(new AuthorizedRequester(), name, unescapedName, queue, mayCreate);
     }
 
     private void requireConsumer(String topic, String group) {

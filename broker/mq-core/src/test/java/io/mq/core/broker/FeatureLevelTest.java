@@ -13,6 +13,7 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Selection;
 import io.mq.core.queue.WorkRequest;
+import io.mq.core.simulation.TrustedUser;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +126,32 @@ class FeatureLevelTest {
 
         broker.cluster().upgrade().join();
         calls.forEach(call -> call.get().join());
+    }
+
+    @Test
+    void unlimitedAttemptsAndReservedNamesWaitForTheUpgrade() throws IOException {
+        storeDataOfLevel(FeatureLevels.RELEASE_0_4);
+        Broker broker = fixture.start();
+        Supplier<CompletableFuture<?>> unlimited =
+                () -> broker.groups().configurer().alter("patient", Destinations.settings("", -1));
+        Consumer<String> ensure = name -> broker.connections()
+                .destinations()
+                .ensure(new TrustedUser("ann", broker), name, name, Optional.empty(), true)
+                .join();
+
+        ensure.accept("before");
+        assertThatThrownBy(() -> unlimited.get().join())
+                .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED));
+
+        broker.cluster().upgrade().join();
+        ensure.accept("after");
+        unlimited.get().join();
+        fixture.restart();
+
+        assertThat(List.of("before", "after"))
+                .map(name -> fixture.broker().topics().describe(name).topic().config())
+                .map(config -> config.get(TopicSetting.DESTINATION).orElse("none"))
+                .containsExactly("none", "topic://after");
     }
 
     private void startWithDataOfTheFirstLevel() throws IOException {

@@ -14,7 +14,7 @@ public final class TopicConfigs {
     /** Returns a config with only this setting, at a value that is not its default. */
     @SuppressWarnings("unchecked") // A candidate of the wrong type is rejected at run time.
     public static TopicConfig sample(TopicSetting<?> setting) {
-        for (Object candidate : List.of(Duration.ofHours(1), 1000L, 1000, true, false)) {
+        for (Object candidate : List.of(Duration.ofHours(1), 1000L, 1000, true, false, "queue://a b")) {
             try {
                 if (!setting.defaultValue().equals(Optional.of(candidate))) {
                     TopicConfig config = TopicConfig.DEFAULTS.with((TopicSetting<Object>) setting, candidate);

@@ -4,9 +4,7 @@ import static io.mq.core.simulation.model.TopicRules.UNLIMITED;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
-import io.mq.core.broker.Broker;
 import io.mq.core.broker.connection.ClaimRequest;
-import io.mq.core.broker.connection.Requester;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.delivery.StartPosition;
@@ -14,7 +12,6 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -29,9 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -97,6 +92,9 @@ final class Administrator {
                 .withOptional(
                         TopicSetting.LOCAL_RETENTION,
                         changed(from, to, TopicRules::localRetentionMillis).map(Duration::ofMillis))
+                .withOptional(
+                        TopicSetting.DESTINATION,
+                        changed(from, to, rules -> rules.deleteSettled() ? "queue://jms/orders" : ""))
                 .withOptional(TopicSetting.DELETE_SETTLED, changed(from, to, TopicRules::deleteSettled));
     }
 
@@ -244,23 +242,5 @@ final class Administrator {
                 broker -> scenario.chance(50)
                         ? broker.accessEntries().put(user, scenario.oneOf(PutAccessEntryCommand.Expected.values()))
                         : broker.accessEntries().delete(user.key()));
-    }
-
-    private record TrustedUser(String user, Broker broker) implements Requester {
-        @Override
-        public CompletableFuture<?> createTopic(String name, TopicConfig config) {
-            return broker.topics().create(name, 1, config);
-        }
-
-        @Override
-        public <T> CompletableFuture<T> createGroup(
-                String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
-            return creation.get();
-        }
-
-        @Override
-        public <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
-            return deletion.get();
-        }
     }
 }

@@ -48,8 +48,9 @@ public record GroupCommand(CliInvocation call) {
 
         @Option(
                 names = {"--max-attempts", "--max-deliver"},
+                converter = OptionValues.CountOrUnlimited.class,
                 paramLabel = "N",
-                description = "Maximum delivery attempts per message.")
+                description = "Maximum delivery attempts per message; -1 for no limit.")
         private Integer attemptsMax;
 
         @Option(

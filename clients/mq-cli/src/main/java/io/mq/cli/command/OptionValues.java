@@ -65,6 +65,15 @@ public final class OptionValues {
         }
     }
 
+    /** Reads a count, or -1 for no limit. */
+    public static final class CountOrUnlimited implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) throws Exception {
+            return converter(count -> count.equals("-1") ? -1 : (int) parseNonNegative(count, Integer.MAX_VALUE))
+                    .convert(text);
+        }
+    }
+
     /**
      * Registers the converters. Call this after adding all subcommands, because picocli does not apply converters to
      * subcommands that are added later.

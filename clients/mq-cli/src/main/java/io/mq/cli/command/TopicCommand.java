@@ -74,6 +74,12 @@ public record TopicCommand(CliInvocation call) {
                         "Decompress and validate compressed batches before storing them. Append =false to disable.")
         private Boolean validatesCompressed;
 
+        @Option(
+                names = "--destination",
+                paramLabel = "URI",
+                description = "The only JMS destination that may use the topic, such as queue://orders; '' for any.")
+        private String destination;
+
         Json toJson() {
             Json config = Json.of("retention", retention)
                     .with("retentionBytes", Size.orNull(retentionBytes))
@@ -82,6 +88,7 @@ public record TopicCommand(CliInvocation call) {
                     .with("ttl", ttl)
                     .with("keepUnsettled", keepsUnsettled)
                     .with("deleteSettled", deletesSettled)
+                    .with("destination", destination)
                     .with("validateCompressed", validatesCompressed);
             return Json.of("partitions", partitions)
                     .with("config", config.names().isEmpty() ? null : config);

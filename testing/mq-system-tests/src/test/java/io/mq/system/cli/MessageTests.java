@@ -139,7 +139,8 @@ abstract class MessageTests extends WithNode {
         assertThat(json("group describe NAME").text("ackMode")).isEqualTo("LOG");
 
         run("group alter NAME --queue").ok();
-        run("group create NAME --max-attempts 2").ok();
+        run("group create NAME --max-attempts -1").ok();
+        run("group alter NAME --max-attempts 2").ok();
         assertThat(run("group create NAME").failed(1)).contains("is a queue group");
     }
 

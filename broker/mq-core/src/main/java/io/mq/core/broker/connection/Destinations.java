@@ -11,7 +11,9 @@ import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
+import io.mq.core.message.DestinationName;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
@@ -68,14 +70,25 @@ public final class Destinations {
      * Ensures that a topic exists and, for a queue, that the queue group of the same name reads it. A temporary
      * destination is never created here, because nothing would delete it.
      *
+     * @param unescapedName the application's name for the destination, which a new topic records; may be empty
      * @param queue the settings of a queue's new group; empty for a topic
      */
     public CompletableFuture<Void> ensure(
-            Requester requester, String name, Optional<GroupSettings.Change> queue, boolean mayCreate) {
+            Requester requester,
+            String name,
+            String unescapedName,
+            Optional<GroupSettings.Change> queue,
+            boolean mayCreate) {
         Names.requireValid("name", name, Names.CHARS_MAX - Names.DEAD_LETTER_SUFFIX.length());
+        DestinationName destination = new DestinationName(queue.isPresent(), unescapedName);
+        if (!unescapedName.isEmpty() && (unescapedName.length() > name.length() || !destination.mapsTo(name))) {
+            throw Bounds.invalid("unescaped_name", "must be empty, or equal to name after escaping");
+        }
         boolean isTemporary = Claim.isTemporaryName(name);
         boolean needsGroup = queue.isPresent() && !isTemporary;
-        if (state.topic(name).filter(topic -> !needsGroup || reads(name, topic)).isPresent()) {
+        Optional<Topic> present = state.topic(name);
+        present.ifPresent(destination::requireMayUse);
+        if (present.filter(topic -> !needsGroup || reads(name, topic)).isPresent()) {
             return done();
         }
         return shards.caughtUp()
@@ -84,9 +97,23 @@ public final class Destinations {
                         requireUnclaimed(name);
                     }
                 })
-                .thenCompose(upToDate -> mayCreate && !isTemporary ? createTopic(requester, name, needsGroup) : done())
+                .thenCompose(upToDate -> mayCreate && !isTemporary ? createFor(requester, name, destination) : done())
                 .thenApply(created -> state.requireTopic("name", name))
-                .thenCompose(topic -> needsGroup ? completeQueue(requester, topic, queue.get()) : done());
+                .thenCompose(topic -> {
+                    destination.requireMayUse(topic);
+                    return needsGroup ? completeQueue(requester, topic, queue.get()) : done();
+                });
+    }
+
+    /** Also succeeds if a concurrent request creates the topic with other settings. */
+    private CompletableFuture<Void> createFor(Requester requester, String name, DestinationName destination) {
+        return topics.supports(TopicSetting.DESTINATION)
+                .thenApply(isSupported -> Optional.of(destination.toString())
+                        .filter(text -> isSupported && !destination.unescaped().isEmpty()))
+                .thenCompose(recorded -> createTopic(requester, name, destination.isQueue(), recorded))
+                .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.TOPIC_EXISTS)
+                        ? shards.caughtUp()
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** A subscription's group would filter the queue's messages, and be deleted with the subscription. */
@@ -114,19 +141,21 @@ public final class Destinations {
         Claim.Kind kind = request.claim().kind();
         String name = request.claim().name();
         StartPosition start = kind.hasTopic() ? StartPosition.EARLIEST : StartPosition.LATEST;
-        return (kind.hasTopic() ? createTopic(requester, name, kind.hasGroup()) : done())
+        return (kind.hasTopic() ? createTopic(requester, name, kind.hasGroup(), Optional.empty()) : done())
                 .thenCompose(created -> kind.hasGroup()
                         ? createGroup(requester, name, state.requireTopic(request.topic()), request.settings(), start)
                         : done());
     }
 
-    private CompletableFuture<Void> createTopic(Requester requester, String name, boolean isQueue) {
+    private CompletableFuture<Void> createTopic(
+            Requester requester, String name, boolean isQueue, Optional<String> destination) {
         if (state.topic(name).isPresent()) {
             return done();
         }
         // With keep_unsettled, a queue keeps its messages even while its group is missing.
         TopicConfig config = TopicConfig.DEFAULTS
                 .withOptional(TopicSetting.KEEP_UNSETTLED, isQueue ? Optional.of(true) : Optional.empty())
+                .withOptional(TopicSetting.DESTINATION, destination)
                 .with(TopicSetting.DELETE_SETTLED, true);
         // Dead letters must stay for a redrive, whether or not anyone reads their topic.
         boolean hasDeadLetters = name.endsWith(Names.DEAD_LETTER_SUFFIX);

@@ -18,6 +18,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateView;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.storage.LogTier;
@@ -158,6 +159,11 @@ public final class Topics {
                 .filter(topic -> partitions > topic.partitions())
                 .map(topic -> "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
                         + " if their order matters, pause the producers until every group has caught up");
+    }
+
+    /** Returns whether the feature level allows a new topic to have the setting. */
+    public CompletableFuture<Boolean> supports(TopicSetting<?> setting) {
+        return levels.raiseIfNew().thenApply(raised -> shards.haveLevel(setting.level()));
     }
 
     private boolean hasTaggedSettings() {

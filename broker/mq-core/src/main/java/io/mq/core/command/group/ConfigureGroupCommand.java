@@ -5,6 +5,7 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
@@ -24,6 +25,11 @@ public record ConfigureGroupCommand(String group, Optional<GroupSettings> expect
     @Override
     public CommandType type() {
         return settings.filter().startsWith("jms:") ? CommandType.CONFIGURE_STRICT_GROUP : CommandType.CONFIGURE_GROUP;
+    }
+
+    @Override
+    public int requiredLevel() {
+        return settings.retries().isUnlimited() ? FeatureLevels.RELEASE_0_5 : type().level();
     }
 
     @Override

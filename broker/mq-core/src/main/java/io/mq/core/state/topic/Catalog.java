@@ -16,6 +16,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.state.part.StatePart;
@@ -155,7 +156,11 @@ public final class Catalog implements StatePart {
     }
 
     private static Topic requireSame(Topic present, CreateTopicCommand command) {
-        if (present.partitions() == command.partitions() && present.config().equals(command.config())) {
+        // The broker records a destination by itself, so a request need not repeat it.
+        TopicConfig requested = present.config()
+                .only(TopicSetting.DESTINATION::equals)
+                .plus(command.config());
+        if (present.partitions() == command.partitions() && present.config().equals(requested)) {
             return present;
         }
         throw BrokerException.of(

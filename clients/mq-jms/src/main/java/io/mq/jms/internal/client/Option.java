@@ -19,7 +19,11 @@ public enum Option {
     REDELIVERY_DELAY_MILLIS("redeliveryDelayMillis", 0, 0, Integer.MAX_VALUE),
     TRANSACTION_BYTES_MAX("transactionBytesMax", 8 << 20, 1 << 10, 128 << 20),
     AUTO_CREATE("autoCreate", true),
-    MAX_ATTEMPTS("maxAttempts", 10, 1, 10_000),
+    MAX_ATTEMPTS(
+            "maxAttempts",
+            "10",
+            "a number from 1 to 10000, or -1 for no limit",
+            value -> value.matches("-1|0*([1-9]\\d{0,3}|10000)")),
     ALLOWED_CLASSES("allowedClasses"),
     LAZY_CONNECT("lazyConnect", false),
     REQUEST_TIMEOUT_MILLIS("requestTimeoutMillis", 10_000, 1, Integer.MAX_VALUE),

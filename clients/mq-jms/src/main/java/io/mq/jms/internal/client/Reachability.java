@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -21,6 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Reachability {
     /** For this long after a successful check, new connections need no round trip. */
     private static final Duration VALIDITY = Duration.ofSeconds(1);
+
+    /** Long enough to reconnect to another node, and short enough for a health check. */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(3);
 
     /** An outage is reported after this many request timeouts in a row, so that a failover goes unreported. */
     private static final int FAILURES_REPORTED_AT = 3;
@@ -42,15 +47,25 @@ public final class Reachability {
 
     /** Blocks for up to the request timeout. */
     public void require() throws JMSException {
+        requireWithin(Long.MAX_VALUE);
+    }
+
+    /** Like {@link #require}, but blocks for at most three seconds. */
+    public void requirePromptly() throws JMSException {
+        requireWithin(HEALTH_TIMEOUT.toNanos());
+    }
+
+    private void requireWithin(long nanos) throws JMSException {
         if (System.nanoTime() - validUntilNanos < 0) {
             return;
         }
         try {
-            JmsErrors.await(probe());
-        } catch (JMSSecurityException e) {
-            throw e;
-        } catch (JMSException e) {
-            throw unreachable("check the address, the TLS options and that the server is running", e);
+            probe().get(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            JMSException cause = JmsErrors.of(e);
+            throw cause instanceof JMSSecurityException
+                    ? cause
+                    : unreachable("check the address, the TLS options and that the server is running", cause);
         }
     }
 

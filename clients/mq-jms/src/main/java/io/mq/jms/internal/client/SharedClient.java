@@ -49,6 +49,7 @@ public final class SharedClient {
     private final Publisher publisher;
     private final StreamClients streams;
     private final Reachability reachability;
+    private final AttemptsCheck attemptsCheck;
     private final KnownDestinations known = new KnownDestinations();
     private final Set<String> branches = ConcurrentHashMap.newKeySet();
 
@@ -63,6 +64,7 @@ public final class SharedClient {
         streams = new StreamClients(client, () -> build(options));
         publisher = new Publisher(client, options.retryTimeout());
         reachability = new Reachability(client, options, timer);
+        attemptsCheck = new AttemptsCheck(client);
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -146,6 +148,10 @@ public final class SharedClient {
 
     public Reachability reachability() {
         return reachability;
+    }
+
+    public AttemptsCheck attemptsCheck() {
+        return attemptsCheck;
     }
 
     public KnownDestinations known() {

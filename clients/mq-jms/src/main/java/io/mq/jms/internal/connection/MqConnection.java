@@ -141,9 +141,13 @@ public class MqConnection implements QueueConnection, TopicConnection {
         }
     }
 
+    /** Fails during an outage, because no other call of Spring Boot's health check reaches a cached connection. */
     @Override
     public ConnectionMetaData getMetaData() throws JMSException {
         requireOpen();
+        if (!scope.options().flag(Option.LAZY_CONNECT)) {
+            scope.shared().reachability().requirePromptly();
+        }
         return new MqMetaData();
     }
 

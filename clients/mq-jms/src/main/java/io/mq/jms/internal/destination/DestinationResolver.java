@@ -29,22 +29,24 @@ public final class DestinationResolver {
     public String resolve(MqDestination destination) throws JMSException {
         String name = destination.brokerName();
         boolean isQueue = destination instanceof Queue;
-        if (!shared.known().contains(name, isQueue)) {
+        if (!shared.known().contains(name, destination)) {
             requireNoConflict(name, isQueue);
             boolean create = options.flag(Option.AUTO_CREATE) && !destination.isTemporary();
             Destinations destinations = shared.client().destinations();
-            JmsErrors.run(
-                    isQueue
-                            ? () -> destinations.ensureQueue(name, create, options.number(Option.MAX_ATTEMPTS))
-                            : () -> destinations.ensureTopic(name, create));
-            shared.known().add(name, isQueue);
+            String unescaped = destination.toString().split("://", 2)[1];
+            int maxAttempts = options.number(Option.MAX_ATTEMPTS);
+            JmsErrors.run(() -> destinations.ensureReserved(unescaped, isQueue, create, maxAttempts));
+            shared.known().add(name, destination);
+        }
+        if (isQueue && !destination.isTemporary()) {
+            shared.attemptsCheck().start(name, options);
         }
         return name;
     }
 
-    /** Otherwise a queue would silently receive the messages of a topic with the same name, and the reverse. */
+    /** The broker refuses this too, but only for a topic that has recorded its destination. */
     private void requireNoConflict(String name, boolean isQueue) throws JMSException {
-        if (shared.known().contains(name, !isQueue)) {
+        if (shared.known().isUsedAs(name, !isQueue)) {
             throw new InvalidDestinationException(
                     "'%s' is already used as a %s; queues and topics share one namespace, so rename one of them"
                             .formatted(name, isQueue ? "topic" : "queue"));

@@ -51,7 +51,7 @@ public final class Sources implements TemporaryOwner {
 
     private <D extends MqDestination> D own(D destination, Claim claim) {
         temporaries.put(destination, claim);
-        scope.shared().known().add(claim.name(), destination instanceof Queue);
+        scope.shared().known().add(claim.name(), destination);
         return destination;
     }
 
@@ -132,9 +132,11 @@ public final class Sources implements TemporaryOwner {
             return scope.claim(record -> record.subscribe(topic, filter));
         }
         String group = group(subscription.isDurable(), subscription.name());
-        return scope.claim(record -> subscription.isDurable()
+        Claim claim = scope.claim(record -> subscription.isDurable()
                 ? record.subscribeDurable(group, topic, filter, subscription.isShared())
                 : record.subscribeShared(group, topic, filter));
+        scope.shared().attemptsCheck().start(group, scope.options());
+        return claim;
     }
 
     private String group(boolean isDurable, String name) throws JMSException {

@@ -5,12 +5,13 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageEOFException;
+import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
 import java.util.Enumeration;
 
-/** Copies the body and properties of another provider's message through the standard interfaces. */
+/** Copies the body, properties and correlation id of another provider's message through the standard interfaces. */
 final class ForeignMessages {
 
     private static final int CHUNK_BYTES = 8192;
@@ -22,11 +23,26 @@ final class ForeignMessages {
         for (Enumeration<?> names = source.getPropertyNames(); names.hasMoreElements(); ) {
             String name = (String) names.nextElement();
             // Some providers list header fields among the properties.
-            if (!Wire.isReserved(name)) {
-                copy.setObjectProperty(name, source.getObjectProperty(name));
+            if (!Wire.isReserved(name) && !ForeignProperties.isInternal(name)) {
+                Object value = source.getObjectProperty(name);
+                ValueType type = ValueType.of(value);
+                copy.setObjectProperty(name, type.isPropertyType() ? value : type.format(value));
             }
         }
+        copy.setJMSCorrelationID(source.getJMSCorrelationID());
+        if (copy.getJMSCorrelationID() == null) {
+            copy.setJMSCorrelationIDAsBytes(correlationBytes(source));
+        }
         return copy;
+    }
+
+    /** Artemis does not return a binary correlation id as a string. */
+    private static byte[] correlationBytes(Message source) throws JMSException {
+        try {
+            return source.getJMSCorrelationIDAsBytes();
+        } catch (UnsupportedOperationException optional) {
+            return null;
+        }
     }
 
     private static MqMessage copyBody(Message source) throws JMSException {
@@ -46,6 +62,10 @@ final class ForeignMessages {
             MqObjectMessage copy = new MqObjectMessage();
             copy.setObject(object.getObject());
             return copy;
+        }
+        // Through the standard interfaces, ActiveMQ's BlobMessage seems to have no body.
+        if (source.getClass().getName().endsWith("BlobMessage")) {
+            throw new MessageFormatException("mq does not support a BlobMessage; send its URL or its bytes");
         }
         return new MqMessage();
     }

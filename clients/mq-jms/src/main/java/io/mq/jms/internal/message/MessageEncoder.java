@@ -32,17 +32,18 @@ public final class MessageEncoder {
                 headers,
                 properties.containsKey(Wire.CONTENT_TYPE) ? Wire.BODY_TYPE : Wire.CONTENT_TYPE,
                 content.contentType());
-        addFields(headers, message);
+        addFields(headers, message, content.getJMSCorrelationID());
         addProperties(headers, properties);
         Optional<ByteBuffer> key = Optional.ofNullable(properties.get(Wire.GROUP_ID))
+                .or(() -> Optional.ofNullable(properties.get(ForeignProperties.GROUP_ID)))
                 .map(group -> ByteBuffer.wrap(group.toString().getBytes(UTF_8)));
         return new Record(key, ByteBuffer.wrap(content.payload()), headers);
     }
 
-    private static void addFields(List<Header> headers, Message message) throws JMSException {
+    private static void addFields(List<Header> headers, Message message, String correlationId) throws JMSException {
         add(headers, Wire.MESSAGE_ID, message.getJMSMessageID());
         add(headers, Wire.TIMESTAMP, Long.toString(message.getJMSTimestamp()));
-        add(headers, Wire.CORRELATION_ID, message.getJMSCorrelationID());
+        add(headers, Wire.CORRELATION_ID, correlationId);
         add(headers, Wire.TYPE, message.getJMSType());
         if (message.getJMSReplyTo() != null) {
             add(

@@ -6,6 +6,7 @@ import io.mq.jms.MqDestination;
 import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.client.Publisher;
 import io.mq.jms.internal.destination.ConnectionScope;
+import io.mq.jms.internal.message.ForeignProperties;
 import io.mq.jms.internal.message.MessageEncoder;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Destination;
@@ -15,7 +16,6 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.Topic;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,23 +23,6 @@ import java.util.function.Supplier;
 
 /** Sends the messages of one session's producers. */
 public final class Sender {
-    /** Properties that instruct Artemis or ActiveMQ, with advice. Ignoring one would silently change the delivery. */
-    private static final Map<String, String> FOREIGN_INSTRUCTIONS = Map.of(
-            "_AMQ_SCHED_DELIVERY",
-            "use setDeliveryDelay",
-            "AMQ_SCHEDULED_DELAY",
-            "use setDeliveryDelay",
-            "AMQ_SCHEDULED_PERIOD",
-            "send each repetition with setDeliveryDelay",
-            "AMQ_SCHEDULED_REPEAT",
-            "send each repetition with setDeliveryDelay",
-            "AMQ_SCHEDULED_CRON",
-            "send each repetition with setDeliveryDelay",
-            "_AMQ_DUPL_ID",
-            "remove it, and detect duplicates in the consumer",
-            "_AMQ_LVQ_NAME",
-            "remove it, and skip outdated values in the consumer");
-
     private final ConnectionScope scope;
     private final Supplier<Optional<Transaction>> transaction;
     private final Completions completions = new Completions();
@@ -57,9 +40,10 @@ public final class Sender {
         if (message == null) {
             throw new MessageFormatException("the message is null; create one with the session");
         }
+        ForeignProperties.requireSupported(message);
         long now = System.currentTimeMillis();
         options.stamp(message, to, now);
-        Record record = encode(message);
+        Record record = MessageEncoder.toRecord(message);
         var plain = io.mq.client.Message.of(record);
         var encoded =
                 destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
@@ -71,16 +55,6 @@ public final class Sender {
             var sent = scope.resolver().using(destination, topic -> submit(topic, encoded, due, true));
             completions.add(sent, message, record.heapBytes(), listener);
         }
-    }
-
-    private static Record encode(Message message) throws JMSException {
-        for (var instruction : FOREIGN_INSTRUCTIONS.entrySet()) {
-            if (message.propertyExists(instruction.getKey())) {
-                throw new MessageFormatException(
-                        "mq does not support the property " + instruction.getKey() + "; " + instruction.getValue());
-            }
-        }
-        return MessageEncoder.toRecord(message);
     }
 
     private CompletableFuture<Void> submit(
