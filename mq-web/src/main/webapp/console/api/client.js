@@ -23,8 +23,9 @@ export function authorize(authorization, onRefused) {
   caller = { authorization, onRefused };
 }
 
-/** A browser resolves `..`, encoded or not, and would ask for another resource than was meant. */
-const segment = value => encodeURIComponent(value).replace(/^\.\.?$/, "'$&'");
+/** Encodes twice what a browser or a server would take for path syntax even if it were encoded once. */
+const segment = value =>
+  encodeURIComponent(String(value).replaceAll('\\', '%5C').replace(/(^|\/)\.(?=\.*(\/|$))/g, '$1%2E'));
 
 /** A tag for paths, which encodes what is put into them: path`topics/${name}`. */
 export const path = (parts, ...values) => String.raw(parts, ...values.map(segment));

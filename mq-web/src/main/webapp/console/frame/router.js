@@ -1,10 +1,10 @@
 /** Every state of a page is in its address, behind the `#`: `#/topics/orders/messages?text=refund`. */
 
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { path, withQuery } from '../api/client.js';
+import { withQuery } from '../api/client.js';
 
 /** A tag for addresses: link`topics/${name}`. */
-export const link = (parts, ...values) => `#/${path(parts, ...values)}`;
+export const link = (parts, ...values) => `#/${String.raw(parts, ...values.map(encodeURIComponent))}`;
 
 function decoded(segment) {
   try {

@@ -1,6 +1,7 @@
 package io.mq.grpc;
 
 import static io.mq.core.session.GrpcMethods.FOR_EVERY_USER;
+import static io.mq.core.session.GrpcMethods.FOR_LOCKED_OUT_USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,6 +27,7 @@ import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Permission;
 import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
@@ -310,6 +312,11 @@ class AccessTest {
     void addUsers() {
         put(new User("admin", hash("right"), Set.of("admin"), ""));
         put(new User("stranger", hash("right"), Set.of(), ""));
+        put(new User("locked", hash("right"), Set.of("admin"), ""));
+        lockOut("locked");
+        put(new User("owner", Optional.empty(), Set.of("admin"), ""));
+        List<Permission> limits = List.of(Permission.parse("describe cluster"));
+        put(AccessToken.of("mq_narrow", "owner", "narrow", Instant.EPOCH, Optional.empty(), limits).toEntry());
         server.broker().topics().create(ORDERS, 1, TopicConfig.DEFAULTS).join();
         AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
                 .toEntry();
@@ -317,6 +324,10 @@ class AccessTest {
         server.broker().accessEntries().delete(revoked.key()).join();
         put(AccessToken.of("mq_ended", "admin", "old", Instant.EPOCH, Optional.of(Instant.EPOCH), List.of())
                 .toEntry());
+    }
+
+    private void lockOut(String user) {
+        Role.ADMIN.permissions().forEach(all -> put(new AccessRule(false, Subject.user(user), all).toEntry()));
     }
 
     private static Optional<String> hash(String password) {
@@ -356,6 +367,13 @@ class AccessTest {
         assertThat(call(method, basic("stranger", "right")))
                 .as("without permission")
                 .isEqualTo(FOR_EVERY_USER.contains(method.getBareMethodName()) ? Code.OK : Code.PERMISSION_DENIED);
+        boolean isOpen = FOR_LOCKED_OUT_USERS.contains(method.getBareMethodName());
+        assertThat(call(method, basic("locked", "right")))
+                .as("as a locked-out administrator")
+                .isEqualTo(isOpen ? Code.OK : Code.PERMISSION_DENIED);
+        assertThat(call(method, "Bearer mq_narrow"))
+                .as("with an administrator's token for 'describe cluster'")
+                .isEqualTo(isOpen || method.getBareMethodName().equals("DescribeCluster") ? Code.OK : Code.PERMISSION_DENIED);
         assertThat(call(method, basic("admin", "right")))
                 .as("with permission")
                 .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
@@ -399,6 +417,21 @@ class AccessTest {
         Code code = response.get(ServerFixture.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         call.cancel("seen enough", null);
         return code;
+    }
+
+    @Test
+    void lockedOutUserCannotKeepAConnectionRecordAlive() throws Exception {
+        var stream = MessageQueueServiceGrpc.newBlockingV2Stub(server.channel())
+                .withInterceptors(signedIn("stranger"))
+                .keepConnection();
+        KeepConnectionRequest heartbeat = KeepConnectionRequest.newBuilder().setConnectionId(1).build();
+        stream.write(heartbeat);
+        assertThat(stream.read()).isNotNull();
+
+        lockOut("stranger");
+        stream.write(heartbeat);
+
+        assertThatThrownBy(stream::read).hasMessageContaining("PERMISSION_DENIED");
     }
 
     @Test

@@ -5,7 +5,7 @@ import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
 import { Text } from '../../ui/parts.js';
 import { buttons } from '../../ui/table.js';
-import { badges, DeleteButton, Entries, listOf } from './entries.js';
+import { badges, DeleteButton, Entries } from './entries.js';
 
 const COLUMNS = [
   { label: 'User', cell: user => html`<strong><${Text} value=${user.name} /></strong>` },
@@ -22,14 +22,17 @@ export const Users = () => html`
   <${Entries} noun="user" columns=${COLUMNS} adding=${AddUser}
       command="mq user add alice --role viewer" />`;
 
+/** Only commas separate roles, because a role's name may contain spaces. */
+const rolesIn = (text = '') => text.split(',').map(role => role.trim()).filter(Boolean);
+
 const NewPassword = field => html`<${Field} name="password" type="password" autocomplete="new-password" ...${field} />`;
 
 const Roles = ({ roles = [] }) => html`
   <${Field} name="roles" label="Roles" initial=${roles.join(', ')}
-      hint="Any of admin, operator, publisher, consumer, viewer, and those that rules name." />`;
+      hint="Any of admin, operator, publisher, consumer, viewer, and those that rules name, with commas." />`;
 
 function AddUser() {
-  const add = user => api.post('access/users', { ...user, roles: listOf(user.roles) }).then(() => `Added ${user.name}`);
+  const add = user => api.post('access/users', { ...user, roles: rolesIn(user.roles) }).then(() => `Added ${user.name}`);
   return html`
     <${FormDialog} title="Add a user" submit="Add" action=${add}>
       <${Field} name="name" label="Name" required />
@@ -40,7 +43,7 @@ function AddUser() {
 
 function EditUser({ user }) {
   async function save({ password, roles }) {
-    await api.patch(path`access/users/${user.name}`, { password, roles: listOf(roles) });
+    await api.patch(path`access/users/${user.name}`, { password, roles: rolesIn(roles) });
     return `Saved ${user.name}`;
   }
   return html`

@@ -38,6 +38,13 @@ public final class AccessMatrix {
     /** The owner of the resource needs no permission, so a missing resource gives every user a 404. */
     private static final Set<String> FOR_OWNERS = Set.of("DELETE /api/v1/transactions/{xid}");
 
+    private static final Set<String> FOR_CLUSTER_VIEWERS = Set.of(
+            "GET /metrics",
+            "GET /api/v1/node",
+            "GET /api/v1/cluster",
+            "GET /api/v1/client-connections",
+            "GET /api/v1/client-connections/{id}");
+
     private static final Set<String> FOR_PROBES = Set.of("GET /api/v1/health");
 
     /** The request body for each operation that needs one. A missing entry fails the test. */
@@ -117,6 +124,23 @@ public final class AccessMatrix {
         assertThat(ask(operation, admin).statusCode())
                 .as("%s with permission", operation)
                 .isNotIn(401, 403, 405, 415, 500);
+    }
+
+    /**
+     * Checks one operation with the restricted credentials of administrators.
+     *
+     * @param narrowToken limited to {@code describe cluster}
+     * @param lockedOut a user who is denied everything
+     */
+    void assertRestrictions(String operation, String narrowToken, String lockedOut) throws Exception {
+        boolean isOpen = FOR_PROBES.contains(operation)
+                || (FOR_EVERY_USER.contains(operation) && !operation.endsWith("/tokens"));
+        assertThat(ask(operation, lockedOut).statusCode())
+                .as("%s when locked out", operation)
+                .isEqualTo(isOpen ? 200 : 403);
+        assertThat(ask(operation, narrowToken).statusCode())
+                .as("%s with a narrow token", operation)
+                .isIn(isOpen || FOR_CLUSTER_VIEWERS.contains(operation) ? List.of(200, 404) : List.of(403));
     }
 
     HttpResponse<String> ask(String operation, String authorization) throws Exception {

@@ -4,12 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Passwords;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Role;
+import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.message.TopicConfig;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -46,6 +55,9 @@ class AccessTest {
         server.broker().topics().create("orders", 1, TopicConfig.DEFAULTS).join();
         put("admin", "admin");
         put("stranger");
+        putNarrowToken("admin");
+        put("locked", "admin");
+        Role.ADMIN.permissions().forEach(all -> deny("locked", all));
         AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
                 .toEntry();
         server.broker().accessEntries().put(revoked, Expected.NOTHING).join();
@@ -61,6 +73,17 @@ class AccessTest {
         server.broker().accessEntries().put(user.toEntry(), Expected.ANYTHING).join();
     }
 
+    private static void putNarrowToken(String owner) {
+        List<Permission> limits = List.of(Permission.parse("describe cluster"));
+        AccessToken token = AccessToken.of("mq_" + owner, owner, "narrow", Instant.EPOCH, Optional.empty(), limits);
+        server.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
+    }
+
+    private static void deny(String user, Permission permission) {
+        AccessRule rule = new AccessRule(false, Subject.user(user), permission);
+        server.broker().accessEntries().put(rule.toEntry(), Expected.NOTHING).join();
+    }
+
     @AfterAll
     static void stop() throws IOException {
         server.close();
@@ -73,17 +96,30 @@ class AccessTest {
             openApi = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
         return AccessMatrix.operations(openApi).stream()
-                .map(operation -> dynamicTest(
-                        operation,
-                        () -> matrix().assertPermissions(
-                                        operation,
-                                        List.of(
-                                                "Bearer mq_unknown",
-                                                "Bearer mq_ended",
-                                                "Bearer mq_revoked",
-                                                "Digest x"),
-                                        basic("stranger"),
-                                        basic("admin"))));
+                .map(operation -> dynamicTest(operation, () -> {
+                    List<String> invalid = List.of("Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x");
+                    matrix().assertRestrictions(operation, "Bearer mq_admin", basic("locked"));
+                    matrix().assertPermissions(operation, invalid, basic("stranger"), basic("admin"));
+                }));
+    }
+
+    @Test
+    void metricsOmitOnlyWhatARuleDenies() throws Exception {
+        put("scraper", "viewer");
+        putNarrowToken("scraper");
+        deny("scraper", Permission.parse("all topic:secret"));
+        deny("scraper", Permission.parse("describe group:secret"));
+        GaugeSnapshot.Builder lag = GaugeSnapshot.builder().name("lag");
+        CounterSnapshot.Builder sent = CounterSnapshot.builder().name("sent");
+        for (String name : List.of("open", "secret")) {
+            lag.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder().labels(Labels.of("group", name)).value(1).build());
+            sent.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder().labels(Labels.of("topic", name)).value(1).build());
+        }
+        server.metrics.register((MultiCollector) () -> MetricSnapshots.of(lag.build(), sent.build()));
+
+        assertThat(matrix().ask("GET /metrics", "Bearer mq_scraper").body())
+                .contains("topic=\"open\"", "group=\"open\"")
+                .doesNotContain("secret");
     }
 
     private static AccessMatrix matrix() {

@@ -502,7 +502,7 @@ public abstract class RequestsContract {
                 post("/api/v1/topics/t%ZZ/messages", "hello", 400, "'t%ZZ'").with(TEXT),
                 post("/api/v1/topics/t%/messages", "hello", 400, "'t%'").with(TEXT),
                 post("/api/v1/topics/t%00/messages", "hello", 400, "'t%00'").with(TEXT),
-                post("/api/v1/topics/t\\x/messages", "hello", 400, "'t%5Cx'").with(TEXT),
+                post("/api/v1/topics/t\\x/messages", "hello", 400, "'t\\\\x'").with(TEXT),
                 post("/api/v1/topics", "{\"name\":\"x\"}", 415, "UNSUPPORTED_MEDIA_TYPE", "application/json")
                         .with(TEXT),
                 get("/api/v1/nothing", 404, "NOT_FOUND"),

@@ -177,7 +177,7 @@ class ShardsTest {
         broker("n3")
                 .transactions()
                 .prepared()
-                .decide("x", true, false, owner -> {})
+                .decide("x", true, false, scope -> assertThat(scope.isComplete()).isTrue())
                 .join();
 
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -71,6 +71,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
         if (hasEnded) {
             return;
         }
+        session.requireAllowed();
         connections.heartbeat(id, epoch);
         if (isFirst) {
             call.sendHeaders(new Metadata());

@@ -3,6 +3,7 @@ package io.mq.web.forward;
 import io.mq.core.cluster.Operation;
 import io.mq.core.session.ApiOperation;
 import io.mq.core.session.ApiOperation.Route;
+import io.mq.web.request.Target;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
 import java.lang.reflect.Method;
@@ -51,7 +52,7 @@ public final class RestOperations {
                 case LOCAL -> Operation.LOCAL;
                 case CATALOG -> Operation.CATALOG;
                 case MESSAGES -> Operation.MESSAGES;
-                case GROUP -> new Operation.Group(path.get(parts.indexOf("{group}")));
+                case GROUP -> new Operation.Group(Target.nameIn(path.get(parts.indexOf("{group}"))));
                 case SUBSCRIBER, CONSUMER, MEMBER, TRANSACTION ->
                     throw new IllegalStateException(request + " has the route " + route + ", which is only for gRPC");
             };

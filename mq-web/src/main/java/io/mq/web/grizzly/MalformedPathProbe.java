@@ -11,11 +11,14 @@ import org.glassfish.grizzly.http.util.RequestURIRef;
 /**
  * Escapes paths that contain an invalid percent-encoding (such as {@code /t%ZZ}), a zero byte or a backslash. Grizzly
  * would otherwise answer such a request itself, with status 200 or an unexplained error. The escaped path reaches mq's
- * resources, which reject it with a helpful message.
+ * resources, which find the name in it or reject it with a helpful message.
  */
 public final class MalformedPathProbe extends HttpServerProbe.Adapter {
 
     private static final Pattern BARE = Pattern.compile("%(?![0-9A-Fa-f]{2})|%(?=00|5[Cc])");
+
+    /** The first dot of a name such as {@code ...} or {@code a/../b}, which Payara would take for path syntax. */
+    private static final Pattern DOT_IN_NAME = Pattern.compile("\\.(?:(?<=/\\.)(?=\\.\\.|\\.?%2[Ff])|(?<=%2[Ff]\\.))");
 
     @Override
     @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
@@ -23,6 +26,7 @@ public final class MalformedPathProbe extends HttpServerProbe.Adapter {
         RequestURIRef path = request.getRequest().getRequestURIRef();
         String sent = path.getURI();
         String readable = BARE.matcher(sent.replace("\\", "%5C")).replaceAll("%25");
+        readable = DOT_IN_NAME.matcher(readable).replaceAll("%252E");
         if (!readable.equals(sent) && !OtherApplications.serve(sent)) {
             path.setURI(readable);
         }

@@ -18,8 +18,9 @@ public class Parameters implements ParamConverterProvider {
     @Override
     public <T> ParamConverter<T> getConverter(Class<T> type, Type genericType, Annotation[] annotations) {
         boolean hasDefault = Field.find(DefaultValue.class, annotations).isPresent();
+        boolean isInPath = Field.find(PathParam.class, annotations).isPresent();
         return name(annotations)
-                .map(name -> new Reader<T>(Field.declared(name, type, annotations), hasDefault))
+                .map(name -> new Reader<T>(Field.declared(name, type, annotations), hasDefault, isInPath))
                 .orElse(null);
     }
 
@@ -29,7 +30,7 @@ public class Parameters implements ParamConverterProvider {
                 .or(() -> Field.find(PathParam.class, annotations).map(PathParam::value));
     }
 
-    private record Reader<T>(Field field, boolean hasDefault) implements ParamConverter<T> {
+    private record Reader<T>(Field field, boolean hasDefault, boolean isInPath) implements ParamConverter<T> {
 
         @Override
         @SuppressWarnings("unchecked") // Field.read returns a value of the field's type.
@@ -41,7 +42,7 @@ public class Parameters implements ParamConverterProvider {
             // example as "?pageSize=".
             return text.isEmpty() && hasDefault && field.type() != String.class
                     ? null
-                    : (T) field.read(Form.TEXT, text);
+                    : (T) field.read(Form.TEXT, isInPath ? Target.nameIn(text) : text);
         }
 
         @Override

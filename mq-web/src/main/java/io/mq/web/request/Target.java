@@ -15,6 +15,16 @@ public final class Target {
     private Target() {}
 
     /**
+     * Returns the name in a decoded path segment. Dots and backslashes may be encoded twice, because browsers and servers
+     * treat them as path syntax even if they are encoded once. This is unambiguous, because no name contains a {@code %}.
+     */
+    public static String nameIn(String segment) {
+        return segment.indexOf('%') < 0
+                ? segment
+                : segment.replaceAll("%2[Ee]", ".").replaceAll("%5[Cc]", "\\\\");
+    }
+
+    /**
      * Percent-encodes raw non-ASCII bytes and checks that the result decodes, so that no later step silently replaces
      * invalid characters.
      *

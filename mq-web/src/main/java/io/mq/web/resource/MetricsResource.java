@@ -75,14 +75,15 @@ public class MetricsResource {
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
                         ? FORMATS.getOpenMetricsTextFormatWriter()
                         : FORMATS.getPrometheusTextFormatWriter();
+        VisibleMetrics visible = new VisibleMetrics(session.authorizer());
         return SCRAPES.submit(
-                () -> scrape(writer),
+                () -> scrape(writer, visible),
                 responder.exchange().executor(),
                 responder.exchange().whenResponding());
     }
 
-    private Response scrape(ExpositionFormatWriter writer) {
-        MetricSnapshots metrics = registry.scrape();
+    private Response scrape(ExpositionFormatWriter writer, VisibleMetrics visible) {
+        MetricSnapshots metrics = visible.of(registry.scrape());
         StreamingOutput body = out -> writer.write(out, metrics);
         return Response.ok(body)
                 .header(HttpHeaders.CONTENT_TYPE, writer.getContentType())

@@ -47,6 +47,18 @@ public final class Permissions {
         return denial(operation, kind, name) != null;
     }
 
+    /** Returns whether a deny rule or the token's limits rule out the operation, whatever else would allow it. */
+    public boolean exclude(Operation operation, Kind kind, String name) {
+        return deny(operation, kind, name) || !isWithinLimits(operation, kind, name);
+    }
+
+    /** Returns whether {@link #exclude} holds for every resource of the kind. */
+    public boolean excludeEverywhere(Operation operation, Kind kind) {
+        return limits.isEmpty()
+                ? deny(operation, kind, kind == Kind.CLUSTER ? Resource.CLUSTER.name() : "*")
+                : limits.stream().allMatch(limit -> exclude(operation, kind, pattern(limit)));
+    }
+
     /**
      * Returns the matching deny rule, or null.
      *
@@ -142,7 +154,7 @@ public final class Permissions {
         return new Decision(isAllowed, isAllowed ? Optional.of(permission) : Optional.empty());
     }
 
-    private boolean isWithinLimits(Operation operation, Kind kind, String name) {
+    public boolean isWithinLimits(Operation operation, Kind kind, String name) {
         if (limits.isEmpty()) {
             return true;
         }

@@ -32,7 +32,7 @@ public record Subject(Kind kind, String name) {
      * @throws BrokerException {@link Reason#INVALID_NAME} if the name is not valid
      */
     public static String requireValidName(String field, String name) {
-        String composed = Normalizer.normalize(name, Normalizer.Form.NFC);
+        String composed = normalized(name);
         boolean isValid = !composed.isBlank()
                 && composed.length() <= CHARS_MAX
                 && composed.equals(composed.strip())
@@ -45,6 +45,11 @@ public record Subject(Kind kind, String name) {
                     Map.of("field", field));
         }
         return composed;
+    }
+
+    /** Returns the form in which a name is stored, for looking it up. */
+    public static String normalized(String name) {
+        return Normalizer.normalize(name, Normalizer.Form.NFC);
     }
 
     /** Forbids invisible characters, and characters that have a special meaning in rules or role lists. */

@@ -111,10 +111,11 @@ public final class AccessAdministration {
     /**
      * Requires the caller to be an administrator or the given user. In the second case, the caller must not have signed
      * in with a token. Otherwise the holder of a short-lived token could create a token that never expires.
+     * A user who is locked out may not manage their credentials either.
      */
     private void requireAdministratorOr(String user) {
         Caller caller = authorizer.caller();
-        if (!caller.isKnown() || !caller.name().equals(user) || authorizer.identity() instanceof Identity.Token) {
+        if (!caller.isKnown() || !caller.name().equals(user) || authorizer.identity() instanceof Identity.Token || authorizer.isLockedOut()) {
             requireAdministrator();
         }
     }
@@ -140,7 +141,8 @@ public final class AccessAdministration {
     }
 
     /** Changes the password and the roles. An empty argument leaves that attribute unchanged. */
-    public CompletableFuture<User> alterUser(String name, Optional<String> password, Optional<Set<String>> roles) {
+    public CompletableFuture<User> alterUser(String user, Optional<String> password, Optional<Set<String>> roles) {
+        String name = Subject.normalized(user);
         if (roles.isPresent()) {
             requireAdministrator();
         } else {
@@ -196,7 +198,7 @@ public final class AccessAdministration {
     /** Deletes a user, together with the user's tokens and rules. */
     public CompletableFuture<Void> deleteUser(String name) {
         requireAdministrator();
-        return delete(new AccessEntry.Key(AccessEntry.Type.USER, name), () -> userNotFound(name));
+        return delete(new AccessEntry.Key(AccessEntry.Type.USER, Subject.normalized(name)), () -> userNotFound(name));
     }
 
     private CompletableFuture<Void> delete(AccessEntry.Key key, Supplier<BrokerException> notFound) {
@@ -247,10 +249,10 @@ public final class AccessAdministration {
         Resource theOne = asked.singleResource();
         Operation first = asked.operations().iterator().next();
         Caller caller = authorizer.caller();
-        if (user.isPresent() && !user.get().equals(caller.name())) {
+        String name = user.map(Subject::normalized).orElse(caller.name());
+        if (!name.equals(caller.name())) {
             requireAdministrator();
-            caller = new Caller(
-                    user.get(), policy().user(user.get()).map(User::roles).orElse(Set.of()), List.of());
+            caller = new Caller(name, policy().user(name).map(User::roles).orElse(Set.of()), List.of());
         }
         return policy().permissionsOf(caller).decide(first, theOne);
     }
@@ -276,7 +278,7 @@ public final class AccessAdministration {
     public CompletableFuture<Void> deleteQuota(Subject subject) {
         requireAdministrator();
         return delete(
-                new AccessEntry.Key(AccessEntry.Type.QUOTA, subject.toString()),
+                new AccessEntry.Key(AccessEntry.Type.QUOTA, Subject.normalized(subject.toString())),
                 () -> BrokerException.of(Reason.QUOTA_NOT_FOUND, "there is no quota for " + requireValid(subject)));
     }
 
@@ -333,7 +335,7 @@ public final class AccessAdministration {
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
-        String name = owner.orElseGet(() -> authorizer.caller().name());
+        String name = owner.map(Subject::normalized).orElseGet(() -> authorizer.caller().name());
         requireAdministratorOr(name);
         requireUser(name);
         String validLabel = Subject.requireValidName("label", label);

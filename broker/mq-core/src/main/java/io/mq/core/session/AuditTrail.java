@@ -1,7 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Operation;
-import io.mq.core.access.Resource;
 import io.mq.core.error.Failures;
 import io.mq.core.session.Audit.Event;
 import io.mq.core.session.Audit.Outcome;
@@ -32,8 +30,8 @@ final class AuditTrail {
         return address;
     }
 
-    void refused(String user, Operation operation, Resource resource) {
-        add(user, operation.toString(), resource.toString(), Outcome.REFUSED, "");
+    void refused(String user, String action, String object) {
+        add(user, action, object, Outcome.REFUSED, "");
     }
 
     /** Runs a change and records its outcome in the audit log. */

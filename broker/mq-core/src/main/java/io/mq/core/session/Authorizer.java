@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Authorizes the operations of one caller. Each check uses the current rules, users and tokens.
@@ -69,7 +70,7 @@ public final class Authorizer {
     /** A listener for denied operations. */
     @FunctionalInterface
     interface Refusals {
-        void refused(Caller caller, Operation operation, Resource resource);
+        void refused(Caller caller, String action, String object);
     }
 
     Authorizer(Identity identity, AccessPolicy policy, Ownership ownership, InstantSource clock, Refusals refusals) {
@@ -168,9 +169,54 @@ public final class Authorizer {
     }
 
     /** One rule for {@code tmp.*} covers all temporary names, but must not let users read each other's replies. */
-    private boolean isPrivateToOther(String name) {
-        return ownership.isPrivateToOther(name, known.caller.name())
-                && !known.permissions.allow(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    boolean isPrivateToOther(String name) {
+        return identity != null && ownership.isPrivateToOther(name, known().caller.name()) && !isOperator();
+    }
+
+    /** Returns whether the caller has {@code alter} on the cluster, which gives access to what other users own. */
+    boolean isOperator() {
+        return identity == null || known().permissions.allow(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    /** Ownership takes the place of an allow rule. Deny rules and the token's limits still apply. */
+    boolean allowsOwner(Operation operation, Kind kind, String name) {
+        return identity == null || !known().permissions.exclude(operation, kind, name);
+    }
+
+    boolean isWithinTokenLimits(Operation operation, Kind kind, String name) {
+        return identity == null || known().permissions.isWithinLimits(operation, kind, name);
+    }
+
+    /**
+     * Returns whether the caller may use their user's transactions, connection records and client ids. No rule can name
+     * these, so they are closed to a caller who is excluded from publishing and consuming altogether.
+     */
+    boolean mayActAsOwner() {
+        return !isExcludedEverywhere(Operation.PUBLISH, Kind.TOPIC)
+                || !isExcludedEverywhere(Operation.CONSUME, Kind.TOPIC);
+    }
+
+    /** Throws unless the caller is authenticated and {@link #mayActAsOwner}. */
+    void requireActingAsOwner(String action, String object) {
+        requireUser();
+        if (!mayActAsOwner()) {
+            throw refusedOwner(action, object, "publishing and consuming");
+        }
+    }
+
+    /** Returns whether the caller is excluded from every operation on every resource. */
+    boolean isLockedOut() {
+        return Stream.of(Kind.values())
+                .allMatch(kind -> kind.operations().stream().allMatch(operation -> isExcludedEverywhere(operation, kind)));
+    }
+
+    private boolean isExcludedEverywhere(Operation operation, Kind kind) {
+        return identity != null && known().permissions.excludeEverywhere(operation, kind);
+    }
+
+    /** Returns whether a deny rule hides the resource. One that merely lacks an allow rule returns false. */
+    public boolean isHiddenByRule(Kind kind, String name) {
+        return isDenied(Operation.DESCRIBE, kind, name) && !sees(kind, name);
     }
 
     /** Returns true if a deny rule matches. An operation that merely lacks an allow rule returns false. */
@@ -251,6 +297,18 @@ public final class Authorizer {
 
     /** @param action describes the denied operation in the error message */
     BrokerException refused(Operation operation, Resource resource, String action) {
+        return refusal(operation.toString(), resource.toString(), action);
+    }
+
+    /** Creates the error for an action that ownership would otherwise allow. */
+    BrokerException refusedOwner(String action, String object, String excluded) {
+        return refusal(
+                action,
+                object,
+                "%s %s, because deny rules or the token's limits exclude %s".formatted(action, object, excluded));
+    }
+
+    private BrokerException refusal(String operation, String resource, String action) {
         Caller caller = caller();
         refusals.refused(caller, operation, resource);
         if (!caller.isKnown()) {
@@ -259,7 +317,7 @@ public final class Authorizer {
         return BrokerException.of(
                 Reason.PERMISSION_DENIED,
                 "'%s' may not %s; ask an administrator for permission".formatted(caller.name(), action),
-                Map.of("operation", operation.toString(), "resource", resource.toString()));
+                Map.of("operation", operation, "resource", resource));
     }
 
     /**

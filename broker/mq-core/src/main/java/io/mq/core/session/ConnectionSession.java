@@ -14,11 +14,12 @@ import io.mq.core.message.TopicConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The part of a {@link Session} that authorizes and runs operations on connection records, claims and destinations. Any
- * user may open a record, which only that user can use. Client ids are unique per user, and grant no permission.
+ * The part of a {@link Session} that authorizes and runs operations on connection records, claims and destinations. A
+ * record needs no allow rule, and only its user can use it. Client ids are unique per user, and grant no permission.
  */
 public final class ConnectionSession {
 
@@ -36,16 +37,39 @@ public final class ConnectionSession {
         this.authorizer = session.authorizer();
     }
 
+    /** Throws if the caller may not use connection records. */
+    public void requireAllowed() {
+        authorizer.requireActingAsOwner("use", "connection records");
+    }
+
+    /** Keeps a token from taking over or ending claims that it could not have acquired. */
+    private void requireOwner(String action, long connection, Predicate<Claim> isAffected) {
+        requireAllowed();
+        if (!authorizer.caller().limits().isEmpty()
+                && !connections.ownership().heldBy(userName(), connection).filter(isAffected).allMatch(this::isWithinTokenLimits)) {
+            throw authorizer.refusedOwner(action, "a connection's claims", "one of their topics or groups");
+        }
+    }
+
+    private boolean isWithinTokenLimits(Claim claim) {
+        return claim.kind().hasTopic()
+                ? authorizer.isWithinTokenLimits(Operation.CREATE, Kind.TOPIC, claim.name())
+                : !claim.kind().isSubscription()
+                        || authorizer.isWithinTokenLimits(Operation.CONSUME, Kind.GROUP, claim.name());
+    }
+
     private String userName() {
         session.requireUser();
         return Packer.asStored(authorizer.caller().name());
     }
 
     public CompletableFuture<Long> open(long connection, boolean isResume) {
+        requireOwner("resume", connection, held -> true);
         return connections.open(userName(), connection, isResume);
     }
 
     public CompletableFuture<Void> close(long connection) {
+        requireOwner("release", connection, held -> true);
         return connections.claims().close(userName(), connection);
     }
 
@@ -57,10 +81,12 @@ public final class ConnectionSession {
         } else if (claim.kind().isSubscription()) {
             requireConsumer(request.topic(), claim.name());
         }
+        requireAllowed();
         return connections.claims().acquire(new AuthorizedRequester(), request).thenApply(acquired -> claim);
     }
 
     public CompletableFuture<Void> release(long connection, long claim) {
+        requireOwner("release", connection, held -> held.id() == claim);
         return connections.claims().release(userName(), connection, claim);
     }
 
@@ -104,12 +130,13 @@ public final class ConnectionSession {
                     : session.createTopic(name, 1, config);
         }
 
-        /** The permission to create a queue's topic includes a new group of the same name. */
+        /** The permission to create a queue's topic includes a new group of the same name, unless a rule denies it. */
         @Override
         public <T> CompletableFuture<T> createGroup(
                 String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
             if (!group.equals(topic)
                     || broker.knowsGroup(group)
+                    || authorizer.isDenied(Operation.CONSUME, Kind.GROUP, group)
                     || !authorizer.allows(Operation.CREATE, Kind.TOPIC, topic)) {
                 requireConsumer(topic, group);
             }

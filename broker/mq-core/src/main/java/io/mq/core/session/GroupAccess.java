@@ -55,9 +55,10 @@ final class GroupAccess {
 
     /**
      * Throws if the group has a filter that was set by a user who, at that time, had no permission to consume this
-     * topic. Must be called before the group starts consuming a topic.
+     * topic, or if the topic is another user's temporary one. Must be called before the group starts consuming a topic.
      */
     void requireFilterCovers(String group, String topic) {
+        requireNotPrivate(group, List.of(topic));
         Optional<FilterScope> scope = entries.policy().filterScope(group);
         if (scope.isPresent()
                 && entries.hasFilter(group)
@@ -72,6 +73,14 @@ final class GroupAccess {
                             Operation.CONSUME.toString(),
                             "resource",
                             Resource.group(group).toString()));
+        }
+    }
+
+    /** A filter scope consists of name patterns, so it cannot leave out the temporary topics of other users. */
+    private void requireNotPrivate(String group, List<String> topics) {
+        if (topics.stream().anyMatch(authorizer::isPrivateToOther)) {
+            broker.groups().requireValidName(group);
+            throw refused(Operation.CONSUME, group, "use group '%s' on another user's temporary topic");
         }
     }
 
@@ -100,6 +109,7 @@ final class GroupAccess {
             GroupSettings.Change change,
             List<String> addedTopics,
             Supplier<CompletableFuture<T>> alteration) {
+        requireNotPrivate(group, addedTopics);
         Supplier<CompletableFuture<T>> withinScope = () -> {
             if (!change.filter().equals(Optional.of(""))) {
                 addedTopics.forEach(topic -> requireFilterCovers(group, topic));
@@ -108,9 +118,15 @@ final class GroupAccess {
         };
         TopicScope own = authorizer.consumableTopics();
         if (own.coversEveryTopic()) {
-            return change.filter().isEmpty()
-                    ? withinScope.get()
-                    : alteration.get().thenCompose(result -> removeScope(group).thenApply(removed -> result));
+            if (change.filter().isEmpty()) {
+                return withinScope.get();
+            }
+            CompletableFuture<T> altered = authorizer.isOperator()
+                    ? alteration.get()
+                    : broker.caughtUp()
+                            .thenRun(() -> find(group).ifPresent(found -> requireNotPrivate(group, found.topics())))
+                            .thenCompose(allowed -> alteration.get());
+            return altered.thenCompose(result -> removeScope(group).thenApply(removed -> result));
         }
         return broker.caughtUp()
                 .thenCompose(upToDate -> requireAlterable(group, change) ? putScope(group, own) : done())

@@ -134,9 +134,9 @@ public final class Sessions {
                             .formatted(named.name()));
         }
         AuditTrail trail = new AuditTrail(audit, clock, address);
-        Authorizer.Refusals refusals = (caller, operation, resource) -> {
+        Authorizer.Refusals refusals = (caller, action, object) -> {
             metrics.refused();
-            trail.refused(caller.name(), operation, resource);
+            trail.refused(caller.name(), action, object);
         };
         Authorizer authorizer =
                 new Authorizer(identity, policy, broker.connections().ownership(), clock, refusals);

@@ -9,16 +9,19 @@ import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.broker.transaction.TransactionScope;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
  * One caller's access to {@link TransactionOperations}. Each part of a transaction needs the permissions that it needs
  * on its own. A prepared transaction belongs to the user who prepared it; other users need {@code alter} on the cluster.
+ * The owner needs no allow rule to finish a transaction, but deny rules and a token's limits apply.
  */
 public final class TransactionSession {
 
@@ -49,6 +52,7 @@ public final class TransactionSession {
             authorizer.require(Operation.CONSUME, Kind.GROUP, acks.group());
         }
         request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
+        authorizer.requireActingAsOwner("run", "transactions");
         if (!request.publishes().isEmpty()) {
             session.requirePublishQuota();
             request.publishes()
@@ -56,22 +60,40 @@ public final class TransactionSession {
         }
     }
 
-    /** Needs no permission, so that a caller who has just lost one can still learn the outcome. */
+    /** Needs no allow rule, so that a caller who has just lost one can still learn the outcome. */
     public CompletableFuture<TransactionState> abort(RequestId id) {
+        requireOwnerOrOperator("abort", "transactions");
         return transactions.abort(user(), id);
     }
 
     /** Applies the transaction manager's decision. */
     public CompletableFuture<TransactionState> decide(String xid, boolean isCommit) {
         String user = user();
-        return transactions.prepared().decide(xid, isCommit, false, owner -> {
-            if (!owner.equals(user)) {
-                requireOperator();
-                // The audit log records that the decision was accepted, not how it ended.
-                var unused =
-                        audited(isCommit ? "commit" : "rollback", xid, () -> CompletableFuture.completedFuture(null));
+        String action = isCommit ? "commit" : "rollback";
+        PreparedTransactions.requireValid(xid);
+        requireOwnerOrOperator(action, "transaction " + xid);
+        return transactions.prepared().decide(xid, isCommit, false, scope -> {
+            boolean isOwner = scope.owner().equals(user);
+            if (isOwner && allowsOwner(scope)) {
+                return;
             }
+            if (isOwner && !authorizer.isOperator()) {
+                throw authorizer.refusedOwner(action, "transaction " + xid, "one of its topics or groups");
+            }
+            requireOperator();
+            // The audit log records that the decision was accepted, not how it ended.
+            var unused = audited(action, xid, () -> CompletableFuture.completedFuture(null));
         });
+    }
+
+    private boolean allowsOwner(TransactionScope scope) {
+        return allowsOwner(Operation.PUBLISH, Kind.TOPIC, scope.publishedTopics())
+                && allowsOwner(Operation.CONSUME, Kind.TOPIC, scope.consumedTopics())
+                && allowsOwner(Operation.CONSUME, Kind.GROUP, scope.groups());
+    }
+
+    private boolean allowsOwner(Operation operation, Kind kind, Set<String> names) {
+        return names.stream().allMatch(name -> authorizer.allowsOwner(operation, kind, name));
     }
 
     /** Rolls back a transaction whose prepare may still be on its way. */
@@ -101,10 +123,12 @@ public final class TransactionSession {
         return audited(
                 isCommit ? "force-commit" : "force-rollback",
                 xid,
-                () -> transactions.prepared().decide(xid, isCommit, true, owner -> {}));
+                () -> transactions.prepared().decide(xid, isCommit, true, scope -> {}));
     }
 
     public CompletableFuture<Void> forget(String xid) {
+        PreparedTransactions.requireValid(xid);
+        requireOwnerOrOperator("forget", "transaction " + xid);
         String user = user();
         return audited(
                 "forget",
@@ -117,13 +141,19 @@ public final class TransactionSession {
     }
 
     /**
-     * Lists the prepared and heuristically completed transactions, sorted by xid.
+     * Lists the prepared and heuristically completed transactions, sorted by xid. The list of the caller's own
+     * transactions is complete or refused, because a transaction manager takes a missing one for finished.
      *
      * @param isForAllUsers whether to include other users' transactions, if the caller may decide them
      */
     public CompletableFuture<List<TransactionDescription>> list(boolean isForAllUsers) {
         String user = user();
-        boolean seesAll = isForAllUsers && authorizer.allows(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        if (!isForAllUsers) {
+            requireOwnerOrOperator("list", "transactions");
+        } else if (!authorizer.isOperator() && !authorizer.mayActAsOwner()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        boolean seesAll = isForAllUsers && authorizer.isOperator();
         return transactions
                 .prepared()
                 .list(owner -> seesAll || owner.equals(user), topic -> authorizer.sees(Kind.TOPIC, topic));
@@ -132,6 +162,12 @@ public final class TransactionSession {
     private String user() {
         authorizer.requireUser();
         return authorizer.caller().name();
+    }
+
+    private void requireOwnerOrOperator(String action, String object) {
+        if (!authorizer.isOperator()) {
+            authorizer.requireActingAsOwner(action, object);
+        }
     }
 
     private void requireOperator() {

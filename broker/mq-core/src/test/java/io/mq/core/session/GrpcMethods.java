@@ -20,5 +20,9 @@ public final class GrpcMethods {
             "AbortTransaction",
             "ListTransactions");
 
+    /** The calls that remain for a user who is denied everything. */
+    public static final Set<String> FOR_LOCKED_OUT_USERS =
+            Set.of("Ping", "PingStream", "WatchLeader", "ListTopics", "ListConsumerGroups", "DescribeCaller");
+
     private GrpcMethods() {}
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -75,15 +76,15 @@ class TransactionSessionTest extends SessionFixture {
     }
 
     @Test
-    void ownerCommitsEvenWithoutPermissionOrQuota() {
-        TransactionSession alice = publisher("alice");
+    void ownerCommitsEvenWithoutAnAllowRuleOrQuota() {
+        TransactionSession alice = user("alice", "publisher").transactions();
         put(new Quota(Subject.user("alice"), Map.of(QuotaLimit.PUBLISH_MESSAGES, 1L)).toEntry());
         alice.prepare("x", publishing(1, Collections.nCopies(20, "news").toArray(String[]::new)))
                 .join();
         assertRefused(
                 Reason.QUOTA_EXCEEDED,
                 () -> alice.transact(publishing(2, "news")).join());
-        deny("alice", "publish topic:news");
+        admin.access().alterUser("alice", Optional.empty(), Optional.of(Set.of())).join();
 
         assertThat(alice.decide("x", true).join()).isEqualTo(TransactionState.COMMITTED);
         assertThat(fixture.fetch("news", 0, 0)).hasSize(20);
@@ -126,7 +127,8 @@ class TransactionSessionTest extends SessionFixture {
         assertThat(fixture.broker().status().health().problems())
                 .singleElement()
                 .asString()
-                .contains("1:ab:cd", "mq transaction list");
+                .contains("mq transaction list")
+                .doesNotContain("1:ab:cd");
         assertThat(fixture.broker().status().health().isReady()).isTrue();
 
         admin.transactions().decide("1:ab:cd", true).join();

@@ -85,7 +85,7 @@ public record UserCommand(CliInvocation call) {
     void setRoles(
             @Parameters(paramLabel = "USER") String name,
             @Parameters(paramLabel = "ROLE", arity = "0..*") List<String> roles) {
-        call.relay("PATCH", USERS.below(name), Json.of("roles", roles == null ? List.of() : roles));
+        call.relay("PATCH", USERS.belowUser(name), Json.of("roles", roles == null ? List.of() : roles));
     }
 
     @Command(
@@ -93,7 +93,7 @@ public record UserCommand(CliInvocation call) {
             aliases = "passwd",
             description = "Change a user's password, and end the open calls that use the old password.")
     void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin NewPassword password) {
-        call.relay("PATCH", USERS.below(name), Json.of("password", password.read(call.shell())));
+        call.relay("PATCH", USERS.belowUser(name), Json.of("password", password.read(call.shell())));
     }
 
     @Command(
@@ -102,6 +102,6 @@ public record UserCommand(CliInvocation call) {
             description = "Delete a user, including their tokens and access rules.")
     void delete(@Parameters(paramLabel = "USER") String name) {
         call.confirmTarget("Delete user '" + name + "'");
-        call.relay("DELETE", USERS.below(name), null);
+        call.relay("DELETE", USERS.belowUser(name), null);
     }
 }

@@ -19,13 +19,23 @@ public record Route(String text) {
             if (name.isBlank()) {
                 throw ExitException.usageError("a name must not be empty");
             }
-            // Reject "." and "..", because the server would resolve them as relative paths to another resource.
+            // Reject "." and "..", which only a user can have as a name.
             if (name.equals(".") || name.equals("..")) {
                 throw ExitException.usageError("'%s' is not a valid name".formatted(name));
             }
-            path.append('/').append(escaped(name));
+            path.append('/').append(segment(name));
         }
         return new Route(path.toString());
+    }
+
+    /** Like {@link #below}, but also accepts "." and "..", which are valid user names. */
+    public Route belowUser(String name) {
+        return name.matches("\\.\\.?") ? new Route(text + "/" + segment(name)) : below(name);
+    }
+
+    /** Encodes twice what a server would take for path syntax even if it were encoded once. */
+    private static String segment(String name) {
+        return escaped(name.replace("\\", "%5C").replaceAll("(?<=^|/)\\.(?=\\.*(/|$))", "%2E"));
     }
 
     /** Returns this route with a query parameter added, or unchanged if the value is null. */

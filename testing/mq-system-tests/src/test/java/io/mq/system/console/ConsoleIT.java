@@ -270,6 +270,11 @@ class ConsoleIT {
         browser.open("topics/payments/messages").sees("paid");
     }
 
+    @Test
+    void everyNameIsReachableThroughEveryApi(@TempDir Path home) {
+        NameChecks.run(browser, server, admin, home);
+    }
+
     private static void prepare(String xid, String payment) {
         ManagedChannel channel = admin.channel(server.grpcAddress()).build();
         try {

@@ -6,6 +6,7 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.Names;
 import io.mq.core.state.connection.ConnectionRecords;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides who may consume a temporary destination or a subscription. A consumer names its claim in its consumer id,
@@ -57,6 +58,12 @@ public final class Ownership {
                 Reason.NOT_OWNER,
                 "'%s' can be consumed only by a connection that has a claim on it; use that connection and the claim's consumer id"
                         .formatted(name));
+    }
+
+    /** Returns the claims that a connection holds, or none if the connection is not this user's. */
+    public Stream<Claim> heldBy(String user, long connection) {
+        return records.of(connection).stream()
+                .filter(claim -> claim.isHeld() && records.userOf(claim).equals(user));
     }
 
     /** Returns whether the name is that of another user's temporary topic, its dead-letter topic or a temporary group. */

@@ -71,15 +71,14 @@ public final class PreparedTransactions {
         }
     }
 
-    /** @param ownerCheck receives the user who prepared the transaction, and throws if the caller may not decide it */
+    /** @param accessCheck throws if the caller may not decide the transaction */
     public CompletableFuture<TransactionState> decide(
-            String xid, boolean isCommit, boolean isForced, Consumer<String> ownerCheck) {
+            String xid, boolean isCommit, boolean isForced, Consumer<TransactionScope> accessCheck) {
         requireValid(xid);
-        Function<ShardRow, CompletableFuture<TransactionState>> decision = found -> {
-            ownerCheck.accept(found.row.header().owner());
-            return protocol.decide(found.shard, found.row.header(), isCommit, isForced)
-                    .thenApply(result -> decided(xid, result));
-        };
+        Function<ShardRow, CompletableFuture<TransactionState>> decision = found -> scopeOf(found.row)
+                .thenAccept(accessCheck)
+                .thenCompose(allowed -> protocol.decide(found.shard, found.row.header(), isCommit, isForced))
+                .thenApply(result -> decided(xid, result));
         // The local replicas nearly always have the row, which saves a barrier. But they may lag, so only an up-to-date
         // read can tell that the transaction does not exist.
         return findLocally(xid)
@@ -88,6 +87,17 @@ public final class PreparedTransactions {
                 .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.TRANSACTION_NOT_FOUND)
                         ? require(xid).thenCompose(decision)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<TransactionScope> scopeOf(TransactionRow coordinator) {
+        Function<Transactions, Stream<TransactionRow>> query = table -> table.find(coordinator.id()).stream();
+        Function<Stream<TransactionRow>, TransactionScope> toScope =
+                rows -> TransactionScope.of(coordinator, rows.toList(), shards.state()::topic);
+        TransactionScope local =
+                toScope.apply(shards.all().stream().flatMap(shard -> query.apply(shard.state().transactions())));
+        return local.isComplete()
+                ? CompletableFuture.completedFuture(local)
+                : readUpToDate(query).thenApply(rows -> toScope.apply(rows.stream().map(ShardRow::row)));
     }
 
     private TransactionState decided(String xid, TransactionResult result) {

@@ -121,13 +121,16 @@ public final class TransactionMonitor {
         }
 
         void finish() {
-            Optional<String> problem = inDoubt.values().stream()
-                    .min(Comparator.comparingLong(TransactionRow::since).thenComparing(TransactionRow::id))
-                    .map(oldest -> describe(inDoubt.size(), oldest));
+            Optional<TransactionRow> oldest = inDoubt.values().stream()
+                    .min(Comparator.comparingLong(TransactionRow::since).thenComparing(TransactionRow::id));
+            Optional<String> problem = oldest.map(row -> describe(inDoubt.size(), row));
             if (!problem.equals(unfinished.problem)) {
+                // Only the log names the xid, because every user who may describe the cluster sees the problem.
+                String xid = oldest.map(row -> row.header().xid()).orElse("");
                 LOG.log(
                         problem.isPresent() ? Level.WARNING : Level.INFO,
-                        problem.orElse("No transaction is in doubt any more"));
+                        problem.orElse("No transaction is in doubt any more")
+                                + (xid.isEmpty() ? "" : " (xid " + xid + ")"));
             }
             unfinished = new Unfinished(
                     prepared.size(), inDoubt.size(), heuristic, Duration.ofMillis(oldestAgeMillis), problem);
@@ -152,8 +155,7 @@ public final class TransactionMonitor {
                                 : count + " transactions are in doubt, the oldest",
                         Instant.ofEpochSecond(oldest.since() / 1000));
         return oldest.header().isCoordinator()
-                ? "%s (xid %s): start its transaction manager, or see 'mq transaction list'"
-                        .formatted(summary, oldest.header().xid())
+                ? summary + ": start its transaction manager, or see 'mq transaction list'"
                 : summary + ": it ends when all its shards accept writes again, see 'mq cluster describe'";
     }
 }
