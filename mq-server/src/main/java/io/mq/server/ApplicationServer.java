@@ -73,6 +73,8 @@ final class ApplicationServer {
         // Tells the application that it may configure this JVM and Payara's HTTP listener.
         System.setProperty("io.mq.launcher", "true");
         System.setProperty("mq.context-root", "/");
+        // This check rejects non-ASCII bytes, which browsers send in cookies. The application installs its own check.
+        System.getProperties().putIfAbsent("org.glassfish.grizzly.http.STRICT_HEADER_VALUE_VALIDATION_RFC_9110", "false");
         List<WebApplication> applications = archives.applications();
         boolean isMqAlone = archives.isMqAlone();
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked(), isMqAlone));
@@ -149,7 +151,8 @@ final class ApplicationServer {
     }
 
     /** @throws StartupFailedException with mq's own error message, if it reported one */
-    void deployMq(Path ear) throws StartupFailedException {
+    void deployMq(Path ear) throws IOException, StartupFailedException {
+        Runnable startServing = StartupResponses.install(ear, classLoader());
         // Disable implicit bean discovery, because every module with beans has a beans.xml. Scanning all other
         // libraries would take a sixth of the startup time.
         Optional<String> failure = tryDeploy(MQ, ear, "--properties=implicitCdiEnabled=false");
@@ -157,6 +160,7 @@ final class ApplicationServer {
         if (failure.isPresent() || StartupReport.find("grpc").isEmpty()) {
             throw notDeployed("mq.ear", failure.orElse("the gRPC server did not start"));
         }
+        startServing.run();
     }
 
     void deploy(WebApplication application) throws StartupFailedException {

@@ -61,7 +61,7 @@ class BootConnectionsTest {
 
         node.installTls();
         assertThat(post(plain, CREATE)).isEqualTo("HTTP/1.1 400");
-        assertThat(post(secure(), CREATE)).isEqualTo("HTTP/1.1 201");
+        assertThat(post(secure(openSsl), CREATE)).isEqualTo("HTTP/1.1 201");
     }
 
     @Test
@@ -83,7 +83,7 @@ class BootConnectionsTest {
         }
     }
 
-    private SocketFactory secure() throws Exception {
+    static SocketFactory secure(OpenSsl openSsl) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         try (InputStream pem = Files.newInputStream(openSsl.file("server.pem"))) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.web.RawHttp.Answer;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -555,13 +557,37 @@ public abstract class RequestsContract {
 
     /** Apache HttpClient sends this Upgrade header by default. RFC 9110, 7.8, lets servers ignore it. */
     @Test
-    void upgradeHeaderIsIgnoredUnlessRequestHasBody() throws IOException {
+    void upgradeHeaderIsIgnored() throws IOException {
         String[] offer = {"Connection: Upgrade", "Upgrade: TLS/1.2"};
 
         assertStatus(200, get(TOPIC, 200).with(offer));
         assertStatus(404, row("DELETE", "/api/v1/groups/nobody", "", 404).with(offer));
-        assertResponse(post(MESSAGES, "Hi", 400, "Upgrade is not supported together with a body")
-                .with(offer));
+        assertResponse(post("/api/v1/topics", "{\"name\":\"t\",\"partitions\":9}", 409, "TOPIC_EXISTS")
+                .with(JSON, offer[0], offer[1]));
+        assertStatus(200, get(TOPIC, 200).with("Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAMAAABk"));
+    }
+
+    @Test
+    void headerValuesMayHaveAnyByteExceptCarriageReturnAndNul() throws IOException {
+        assertStatus(200, get(TOPIC, 200).with("Cookie: city=Köln", "User-Agent: 東京", "X-Note: a\177b"));
+        assertStatus(400, get(TOPIC, 400).with("X-Note: a\rb"));
+        assertStatus(400, get(TOPIC, 400).with("X-Note: a\0b"));
+    }
+
+    @Test
+    void chunkedRequestGetsContinueBeforeItsFirstChunk() throws IOException {
+        try (Socket client = new Socket(http.server().getAddress(), http.server().getPort())) {
+            client.setSoTimeout(60_000);
+            PrintStream out = new PrintStream(client.getOutputStream(), true, StandardCharsets.UTF_8);
+            out.print("POST /api/v1/topics HTTP/1.1\r\nHost: mq\r\nConnection: close\r\n" + JSON
+                    + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n");
+            String interim = "HTTP/1.1 100 Continue\r\n\r\n";
+            assertThat(client.getInputStream().readNBytes(interim.length())).asString(StandardCharsets.UTF_8).isEqualTo(interim);
+
+            out.print("1b\r\n{\"name\":\"t\",\"partitions\":9}\r\n0\r\n\r\n");
+
+            assertThat(client.getInputStream().readAllBytes()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 409");
+        }
     }
 
     @Test

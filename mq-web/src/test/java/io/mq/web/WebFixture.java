@@ -23,7 +23,6 @@ import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.HttpForwarderBean;
 import io.mq.web.forward.LeaderWait;
 import io.mq.web.grizzly.ExchangeFilter;
-import io.mq.web.grizzly.IgnoredUpgradeProbe;
 import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.PublishShortcut;
 import io.mq.web.grizzly.SendBufferProbe;
@@ -173,7 +172,7 @@ public final class WebFixture implements AutoCloseable {
         server.getServerConfiguration()
                 .getMonitoringConfig()
                 .getWebServerConfig()
-                .addProbes(new MalformedPathProbe(), new IgnoredUpgradeProbe(), new SendBufferProbe());
+                .addProbes(new MalformedPathProbe(), new SendBufferProbe());
         server.start();
         // Use a long timeout, so that requests wait until the test elects a leader.
         leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));

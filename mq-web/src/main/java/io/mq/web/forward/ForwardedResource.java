@@ -96,7 +96,8 @@ public class ForwardedResource {
         return responder
                 .after(leader.send(
                         new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
-                        leadership))
+                        leadership,
+                        responder.exchange()))
                 .thenCompose(leaderResponse -> {
                     if (leaderResponse.body().length() < 0
                             || leaderResponse.body().length() > ForwardedBody.HELD_BYTES) {

@@ -33,7 +33,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,6 +86,9 @@ public final class HttpForwarder {
      */
     private static final Pattern PROXY_HEADERS = Pattern.compile("(?i)forwarded|x-forwarded-.*");
 
+    /** Replaced in header values, because the HTTP client or a leader on a stock server would reject the request. */
+    private static final Pattern NOT_PRINTABLE_ASCII = Pattern.compile("[^\\t -~]");
+
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private static final Pattern QUEUE_RECEIVE = Pattern.compile("[^?]*/groups/[^/?]+/receive/?(\\?.*)?");
@@ -121,8 +126,11 @@ public final class HttpForwarder {
     record Request(String method, String target, Map<String, List<String>> headers, byte[] body) {
 
         boolean mayBeLongPoll() {
-            return SAFE_METHODS.contains(method)
-                    || QUEUE_RECEIVE.matcher(target).matches();
+            return SAFE_METHODS.contains(method) || isQueueReceive();
+        }
+
+        boolean isQueueReceive() {
+            return QUEUE_RECEIVE.matcher(target).matches();
         }
 
         Request without(String header) {
@@ -185,8 +193,10 @@ public final class HttpForwarder {
      * indicates whether the request may have taken effect.
      *
      * @param leadership identifies the shard whose leader must serve the request
+     * @param onReceive gets the call if it is a queue receive. Cancelling it closes the connection to the leader, which
+     *     then leases nothing.
      */
-    CompletableFuture<LeaderResponse> send(Request request, Leadership leadership) {
+    CompletableFuture<LeaderResponse> send(Request request, Leadership leadership, Consumer<Future<?>> onReceive) {
         Optional<String> from = first(request.headers(), FORWARDED_BY);
         if (from.isPresent()) {
             return CompletableFuture.failedFuture(BrokerException.notLeading(
@@ -203,11 +213,11 @@ public final class HttpForwarder {
                             "%d requests are already waiting for the leader; retry later".formatted(REQUESTS_MAX))
                     .retryAfter(BUSY_RETRY));
         }
-        return send(new OpenRequest(request, leadership, leader.get()));
+        return send(new OpenRequest(request, leadership, leader.get()), onReceive);
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // Futures are keys by identity.
-    private CompletableFuture<LeaderResponse> send(OpenRequest forwarded) {
+    private CompletableFuture<LeaderResponse> send(OpenRequest forwarded, Consumer<Future<?>> onReceive) {
         Request request = forwarded.request;
         NodeAddresses leader = forwarded.leader;
         CompletableFuture<HttpResponse<BodySource>> sent;
@@ -220,6 +230,9 @@ public final class HttpForwarder {
         open.put(sent, forwarded);
         // A leader change or a drain just before the put() above would have missed this request.
         cancelIfObsolete(sent, forwarded);
+        if (request.isQueueReceive()) {
+            onReceive.accept(sent);
+        }
         // Continue on the executor. Otherwise this code would run in the common pool, where the JDK completes the
         // future, or on the cluster thread that cancels the future after a leader change.
         return sent.handleAsync(
@@ -306,7 +319,7 @@ public final class HttpForwarder {
                                 : BodyPublishers.ofByteArray(request.body()));
         endToEndHeaders(request.headers()).forEach((name, values) -> {
             if (!PROXY_HEADERS.matcher(name).matches()) {
-                values.forEach(value -> onward.header(name, value));
+                values.forEach(value -> onward.header(name, NOT_PRINTABLE_ASCII.matcher(value).replaceAll("?")));
             }
         });
         return onward.setHeader(FORWARDED_BY, nodeId).build();

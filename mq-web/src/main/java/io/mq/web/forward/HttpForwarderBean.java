@@ -5,6 +5,7 @@ import io.mq.core.broker.ShutdownStarted;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.transport.Exchange;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
@@ -56,8 +57,8 @@ public class HttpForwarderBean {
         return Duration.ofSeconds(2);
     }
 
-    CompletionStage<HttpForwarder.LeaderResponse> send(HttpForwarder.Request request, Leadership leadership) {
-        return requests.send(request, leadership);
+    CompletionStage<HttpForwarder.LeaderResponse> send(HttpForwarder.Request request, Leadership leadership, Exchange exchange) {
+        return requests.send(request, leadership, exchange::cancelOnDisconnect);
     }
 
     /** The priority puts this observer before that of the gRPC server, which blocks until its calls have ended. */

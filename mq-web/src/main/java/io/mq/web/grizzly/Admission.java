@@ -3,11 +3,11 @@ package io.mq.web.grizzly;
 import io.mq.core.error.Failures;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.LeaderWait;
-import io.mq.web.request.Field;
 import io.mq.web.transport.Exchange;
 import io.mq.web.transport.Exchanges;
 import io.mq.web.transport.Upload;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.glassfish.grizzly.filterchain.FilterChainContext;
 import org.glassfish.grizzly.http.HttpContent;
 import org.glassfish.grizzly.http.HttpRequestPacket;
@@ -58,19 +58,15 @@ final class Admission {
         if (!exchange.tryHoldHead(Connections.headBytes(filters.getConnection(), request))) {
             // There is no memory for the headers, so reject the request at once.
             closeAfterResponse(request);
-        } else if (request.isIgnoreContentModifiers() || request.getMethod() == Method.CONNECT) {
-            // Do not collect the body of an Upgrade or CONNECT request. Grizzly treats the rest of the connection as
-            // the body, so it would never end.
-            if (request.isIgnoreContentModifiers()
-                    && (request.getContentLength() > 0 || request.containsHeader(Header.TransferEncoding))) {
-                exchange.refuse(Field.invalid("Upgrade", "is not supported together with a body; leave it out"));
-            }
+        } else if (request.getMethod() == Method.CONNECT) {
+            // Do not collect the body. Grizzly treats the rest of the connection as the body, so it would never end.
+            return exchange;
         } else if (first.isLast() && !HttpContent.isBroken(first)) {
             // The whole body arrived in one read. It needs no size check, because one read is smaller than any body
             // size limit.
             exchange.requestMemory()
                     .resize((long) Upload.COPIES * first.getContent().remaining());
-        } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
+        } else if (mayContinue(filters, request)) {
             request.setAttribute(
                     UPLOAD,
                     new Upload(
@@ -110,18 +106,24 @@ final class Admission {
                 });
     }
 
-    /**
-     * Sends 100 Continue and returns true. If the Expect header is not 100-continue, sends nothing and returns false;
-     * Grizzly then rejects the request.
-     */
-    private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
+    /** Answers an Expect header. Returns false if Grizzly will reject the request for an unknown expectation. */
+    private static boolean mayContinue(FilterChainContext filters, HttpRequestPacket request) {
+        if (Connections.isHttp2(filters.getConnection(), request)) {
+            // The launcher keeps Grizzly's HTTP/2 decoder from recognizing the header.
+            return acknowledge(request, filters::write) || !request.requiresAcknowledgement();
+        }
+        return !request.requiresAcknowledgement() || acknowledge(request, filters::write);
+    }
+
+    /** Sends 100 Continue if the Expect header asks for it, and returns whether it does. */
+    static boolean acknowledge(HttpRequestPacket request, Consumer<HttpResponsePacket> write) {
         if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {
             return false;
         }
         HttpResponsePacket response = request.getResponse();
         response.setStatus(HttpStatus.CONINTUE_100);
         response.setAcknowledgement(true);
-        filters.write(response);
+        write.accept(response);
         return true;
     }
 

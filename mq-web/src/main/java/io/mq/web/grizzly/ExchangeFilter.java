@@ -28,8 +28,10 @@ import org.glassfish.grizzly.filterchain.FilterChain;
 import org.glassfish.grizzly.filterchain.FilterChainContext;
 import org.glassfish.grizzly.filterchain.FilterChainEvent;
 import org.glassfish.grizzly.filterchain.NextAction;
+import org.glassfish.grizzly.http.HttpCodecFilter;
 import org.glassfish.grizzly.http.HttpContent;
 import org.glassfish.grizzly.http.HttpContext;
+import org.glassfish.grizzly.http.HttpEvents.IncomingHttpUpgradeEvent;
 import org.glassfish.grizzly.http.HttpEvents.ResponseCompleteEvent;
 import org.glassfish.grizzly.http.HttpRequestPacket;
 import org.glassfish.grizzly.http.server.FileCacheFilter;
@@ -60,6 +62,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private final Shortcut shortcut;
     private final boolean requiresTls;
     private final ScheduledExecutorService timer;
+    private final RequestHeadProbe heads = new RequestHeadProbe();
 
     private Filter fileCache;
 
@@ -98,6 +101,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
                 new ExchangeFilter(transport, memory, configuration, tls, authenticator, leaderWait, shortcut);
         filter.fileCache = filter.replace(FileCacheFilter.class, filter);
         transport.getConnectionMonitoringConfig().addProbes(filter.connections);
+        filter.codec().getMonitoringConfig().addProbes(filter.heads);
         return filter;
     }
 
@@ -133,7 +137,13 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     public void close() {
         timer.shutdown();
         transport.getConnectionMonitoringConfig().removeProbes(connections);
+        codec().getMonitoringConfig().removeProbes(heads);
         replace(ExchangeFilter.class, fileCache);
+    }
+
+    private HttpCodecFilter codec() {
+        FilterChain chain = (FilterChain) transport.getProcessor();
+        return (HttpCodecFilter) chain.get(chain.indexOfType(HttpCodecFilter.class));
     }
 
     private Filter replace(Class<? extends Filter> type, Filter other) {
@@ -293,7 +303,10 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
 
     @Override
     public NextAction handleEvent(FilterChainContext filters, FilterChainEvent event) {
-        if (ResponseCompleteEvent.TYPE.equals(event.type())) {
+        if (event instanceof IncomingHttpUpgradeEvent offer) {
+            // This precedes the codec's choice of how to read the body. An offer of HTTP/2 reaches only the probe.
+            RequestHeadProbe.declineUpgrade((HttpRequestPacket) offer.getHttpHeader());
+        } else if (ResponseCompleteEvent.TYPE.equals(event.type())) {
             Exchange exchange = Admission.exchangeOf(HttpContext.get(filters).getRequest());
             if (exchange != null) {
                 exchange.completeResponse();

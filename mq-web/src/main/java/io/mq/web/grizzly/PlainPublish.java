@@ -39,7 +39,7 @@ record PlainPublish(String topic, boolean isJson, Optional<String> key) {
 
     /** The headers that only the container and {@link FrontFilter} handle. The first three come from browsers. */
     private static final List<String> SPECIAL_HEADERS =
-            List.of("Origin", "Sec-Fetch-Site", "X-Requested-With", "Content-Encoding", "Upgrade", "Expect");
+            List.of("Origin", "Sec-Fetch-Site", "X-Requested-With", "Content-Encoding", "Expect");
 
     private static Set<String> withCharsets(String... types) {
         return Stream.of(types)

@@ -6,7 +6,6 @@ import java.lang.System.Logger.Level;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import org.glassfish.grizzly.Connection;
-import org.glassfish.grizzly.http.Protocol;
 import org.glassfish.grizzly.http.server.HttpServerFilter;
 import org.glassfish.grizzly.http.server.HttpServerProbe;
 import org.glassfish.grizzly.http.server.Request;
@@ -30,16 +29,11 @@ public final class SendBufferProbe extends HttpServerProbe.Adapter {
         }
         // Leave the buffer alone for HTTP/2. Other streams share the connection, and the stream's flow-control window
         // already reveals a stalled client.
-        if (!isHttp2(request)) {
+        if (!Connections.isHttp2(connection, request.getRequest())) {
             shrinkBuffers(socket);
             // Close the connection after the stream, because the small buffer would slow down later responses.
             request.getResponse().setHeader("Connection", "close");
         }
-    }
-
-    private static boolean isHttp2(Request request) {
-        String offer = request.getHeader("Upgrade");
-        return request.getProtocol() == Protocol.HTTP_2_0 || (offer != null && offer.startsWith("h2c"));
     }
 
     private static void shrinkBuffers(NIOConnection socket) {

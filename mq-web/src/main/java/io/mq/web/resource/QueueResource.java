@@ -2,6 +2,7 @@ package io.mq.web.resource;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
+import io.mq.core.error.Failures;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.FailureFilter;
 import io.mq.core.queue.LeasedBatch;
@@ -36,6 +37,7 @@ import io.mq.web.request.Field;
 import io.mq.web.request.OriginAttribute;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
+import io.mq.web.transport.Exchange;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -58,6 +60,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -105,16 +108,26 @@ public class QueueResource {
         Encoding encoding = Objects.requireNonNullElse(input.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(input.waitTime(), Duration.ZERO);
         int max = Objects.requireNonNullElse(input.max(), 1);
+        Exchange exchange = responder.exchange();
+        CompletionStage<LeasedBatch> polled = exchange.longPoll(wait, () -> {
+            CompletableFuture<LeasedBatch> leased = session.queues().receive(request, max, wait);
+            if (!wait.isZero()) {
+                exchange.cancelOnDisconnect(leased);
+            }
+            return leased;
+        });
         return responder
-                .after(responder
-                        .exchange()
-                        .longPoll(wait, () -> session.queues().receive(request, max, wait)))
-                .thenCompose(leasedBatch -> send(leasedBatch, encoding));
+                .after(polled)
+                .thenCompose(leasedBatch -> send(leasedBatch, encoding))
+                // A disconnect is no error of the server, so it must not be logged as one.
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof CancellationException && exchange.isClosed()
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /**
-     * Waits for response memory, and then reads the leased messages and sends them to the client. If the wait fails,
-     * the leases are released without counting a delivery attempt.
+     * Waits for response memory, and then reads the leased messages and sends them to the client. If the wait fails or
+     * the client has disconnected, the leases are released without counting a delivery attempt.
      */
     private CompletionStage<Received> send(LeasedBatch leasedBatch, Encoding encoding) {
         return responder
@@ -127,8 +140,13 @@ public class QueueResource {
                     }
                 })
                 .thenCompose(granted -> responder.after(leasedBatch.open()))
-                .thenCompose(messages ->
-                        responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body)));
+                .thenCompose(messages -> {
+                    if (responder.exchange().closeIfDisconnected()) {
+                        leasedBatch.release();
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body));
+                });
     }
 
     @POST

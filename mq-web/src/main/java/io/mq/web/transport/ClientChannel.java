@@ -12,6 +12,15 @@ public interface ClientChannel {
 
     boolean isOpen();
 
+    /**
+     * Checks the socket for a close that the server has not noticed, because it does not read during an HTTP/1 request.
+     * Does not block. Call it only between the end of the request and the start of the response, and
+     * {@linkplain #terminate terminate} the channel if it returns true.
+     */
+    default boolean hasClientClosed() {
+        return false;
+    }
+
     /** Closes the whole connection without sending what is queued. */
     void terminate();
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -38,6 +39,7 @@ public final class Exchange {
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
     private volatile boolean isEndless;
+    private volatile boolean isClientWatched;
     private volatile Thread avoidedWorker;
 
     /** The response bytes that are queued for the socket. Guarded by {@code this}, as are the fields below. */
@@ -115,8 +117,8 @@ public final class Exchange {
 
     /**
      * Makes a broker call that may wait for messages. The call counts against the limit on long polls until the broker
-     * responds. This holds even if the client has disconnected, because the broker keeps the request in memory until
-     * then.
+     * responds or the call is cancelled, even if the client has disconnected, because the broker keeps the request in
+     * memory until then.
      *
      * @throws BrokerException {@link Reason#BROKER_BUSY} if too many long polls are waiting
      */
@@ -131,6 +133,30 @@ public final class Exchange {
             all.endLongPoll();
             throw e;
         }
+    }
+
+    /**
+     * Cancels the call if the client disconnects before the response begins. A client that closes only its sending side
+     * counts as disconnected, because TCP does not show the difference.
+     */
+    public void cancelOnDisconnect(Future<?> call) {
+        isClientWatched = true;
+        var unused = closed.thenRun(() -> call.cancel(true));
+    }
+
+    /** Returns whether the client has disconnected, and if so, ends the exchange without waiting for the next tick. */
+    public boolean closeIfDisconnected() {
+        if (!channel.isOpen()) {
+            close();
+        } else if (isClientWatched && hasWaitingClientClosed()) {
+            abort();
+        }
+        return isClosed();
+    }
+
+    /** The lock holds back the response, after which the client may send its next request. */
+    private synchronized boolean hasWaitingClientClosed() {
+        return !responding.isDone() && !isResponseComplete && channel.hasClientClosed();
     }
 
     /**
@@ -249,9 +275,10 @@ public final class Exchange {
         if (refusal != null) {
             ticksSinceRefusal.incrementAndGet();
         }
-        if (!channel.isOpen()) {
-            close();
-        } else if (isReceiving
+        if (closeIfDisconnected()) {
+            return;
+        }
+        if (isReceiving
                 ? stalls.tick(areRequestsContended)
                 : !whenSent().isDone() && stalls.tick(areResponsesContended)) {
             abort();

@@ -123,16 +123,16 @@ class HttpForwarderTest {
 
     @Test
     void drainEndsLongPollsButNotWrites() throws Exception {
-        var fetch = requests.send(get("/late"), leadership);
-        var receive = requests.send(new Request("POST", "/late/groups/g/receive", Map.of(), NO_BODY), leadership);
+        var fetch = requests.send(get("/late"), leadership, call -> {});
+        var receive = requests.send(new Request("POST", "/late/groups/g/receive", Map.of(), NO_BODY), leadership, call -> {});
 
         requests.drain();
 
         assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(fetch));
         assertRefused(Reason.OUTCOME_UNKNOWN, "n1", () -> get(receive));
-        assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(requests.send(get("/late"), leadership)));
+        assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(requests.send(get("/late"), leadership, call -> {})));
         LeaderResponse write =
-                get(requests.send(new Request("POST", "/groups/receive/seek", Map.of(), NO_BODY), leadership));
+                get(requests.send(new Request("POST", "/groups/receive/seek", Map.of(), NO_BODY), leadership, call -> {}));
         write.body().close();
         assertThat(write.status()).isEqualTo(418);
     }
@@ -145,7 +145,7 @@ class HttpForwarderTest {
                 Map.of("Accept", List.of("a/b"), "content-type", List.of("application/json")),
                 "{}".getBytes(StandardCharsets.UTF_8));
 
-        get(requests.send(request, leadership)).body().close();
+        get(requests.send(request, leadership, call -> {})).body().close();
 
         RecordedHttpRequest there = get(recorded);
         assertThat(there.method()).isEqualTo("PATCH");
@@ -160,7 +160,7 @@ class HttpForwarderTest {
 
     @Test
     void responseIsRelayedUnchanged() throws Exception {
-        LeaderResponse answer = get(requests.send(get("/x"), leadership));
+        LeaderResponse answer = get(requests.send(get("/x"), leadership, call -> {}));
 
         assertThat(answer.status()).isEqualTo(418);
         assertThat(BodySources.text(answer.body())).isEqualTo("{\"reason\":\"X\"}");
@@ -174,7 +174,7 @@ class HttpForwarderTest {
 
     @Test
     void forwardedRequestsAreCounted() throws Exception {
-        get(requests.send(new Request("POST", "/x", Map.of(), new byte[100]), leadership))
+        get(requests.send(new Request("POST", "/x", Map.of(), new byte[100]), leadership, call -> {}))
                 .body()
                 .close();
 
@@ -194,7 +194,7 @@ class HttpForwarderTest {
                                         "X-Mine", List.of("1"),
                                         "X-Other", List.of("2")),
                                 NO_BODY),
-                        leadership))
+                        leadership, call -> {}))
                 .body()
                 .close();
 
@@ -209,7 +209,7 @@ class HttpForwarderTest {
     void requestIsNotForwardedTwice() {
         Request request = new Request("GET", "/x", Map.of("mq-forwarded-by", List.of("n3")), NO_BODY);
 
-        assertRefused(Reason.NOT_LEADER, "'n3'", () -> get(requests.send(request, leadership)));
+        assertRefused(Reason.NOT_LEADER, "'n3'", () -> get(requests.send(request, leadership, call -> {})));
         assertThat(recorded).isNotDone();
     }
 
@@ -217,7 +217,7 @@ class HttpForwarderTest {
     void rejectsRequestWhenThereIsNoLeader() {
         leadership.update(false, Optional.empty());
 
-        assertRefused(Reason.NOT_LEADER, "no leader", () -> get(requests.send(get("/x"), leadership)));
+        assertRefused(Reason.NOT_LEADER, "no leader", () -> get(requests.send(get("/x"), leadership, call -> {})));
     }
 
     @Test
@@ -227,14 +227,14 @@ class HttpForwarderTest {
         assertRefused(
                 Reason.NOT_LEADER,
                 "'n1'",
-                () -> get(requests.send(new Request("POST", "/x", Map.of(), new byte[] {1}), leadership)));
+                () -> get(requests.send(new Request("POST", "/x", Map.of(), new byte[] {1}), leadership, call -> {})));
     }
 
     @Test
     void requestsToAFormerLeaderAreCancelled() throws Exception {
-        CompletableFuture<LeaderResponse> read = requests.send(get("/late"), leadership);
+        CompletableFuture<LeaderResponse> read = requests.send(get("/late"), leadership, call -> {});
         CompletableFuture<LeaderResponse> write =
-                requests.send(new Request("PUT", "/late", Map.of(), new byte[] {1}), leadership);
+                requests.send(new Request("PUT", "/late", Map.of(), new byte[] {1}), leadership, call -> {});
         get(recorded);
 
         leadership.update(false, Optional.empty());
@@ -246,10 +246,10 @@ class HttpForwarderTest {
     @Test
     void requestsAboveTheLimitAreRejectedUntilOthersEnd() throws Exception {
         List<CompletableFuture<LeaderResponse>> open = new CopyOnWriteArrayList<>();
-        CompletableFuture<LeaderResponse> refused = requests.send(get("/late"), leadership);
+        CompletableFuture<LeaderResponse> refused = requests.send(get("/late"), leadership, call -> {});
         while (!refused.isCompletedExceptionally()) {
             open.add(refused);
-            refused = requests.send(get("/late"), leadership);
+            refused = requests.send(get("/late"), leadership, call -> {});
         }
         CompletableFuture<LeaderResponse> last = refused;
         assertRefused(Reason.BROKER_BUSY, "waiting for the leader", () -> get(last));
@@ -258,12 +258,12 @@ class HttpForwarderTest {
         open.forEach(request -> assertThatThrownBy(() -> get(request)).isNotNull());
         leads(leader.getAddress());
 
-        assertThat(get(requests.send(get("/x"), leadership)).status()).isEqualTo(418);
+        assertThat(get(requests.send(get("/x"), leadership, call -> {})).status()).isEqualTo(418);
     }
 
     private RecordedHttpRequest forwardSignedIn() throws Exception {
         Map<String, List<String>> headers = Map.of("authorization", List.of("Bearer t"), "mq-caller", List.of("c"));
-        get(requests.send(new Request("GET", "/api/v1/topics", headers, NO_BODY), leadership))
+        get(requests.send(new Request("GET", "/api/v1/topics", headers, NO_BODY), leadership, call -> {}))
                 .body()
                 .close();
         return get(recorded);

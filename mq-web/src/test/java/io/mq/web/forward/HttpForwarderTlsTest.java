@@ -98,7 +98,7 @@ class HttpForwarderTlsTest {
                 tls(nodes.certificates()).dialing(),
                 Duration.ofSeconds(TIMEOUT_SECONDS),
                 threads);
-        return requests.send(new HttpForwarder.Request("POST", "/", Map.of(), new byte[0]), leadership);
+        return requests.send(new HttpForwarder.Request("POST", "/", Map.of(), new byte[0]), leadership, call -> {});
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -31,6 +32,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the REST API of the real server. */
 @ExtendWith(SharedServer.class)
@@ -64,6 +68,19 @@ class RestIT {
         assertThat(described.getJsonObject("config").getInt("retentionBytes")).isZero();
         assertThat(described.getJsonObject("config").getBoolean("validateCompressed"))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http2, HTTP/1.1", "http2-prior-knowledge, HTTP/2"})
+    void curlGetsContinueAndIsNotUpgraded(String option, String protocol, @TempDir Path directory) throws Exception {
+        create(option, 1);
+
+        ProgramRun run = ProgramRun.in(
+                directory,
+                "curl -sSi --%s --expect100-timeout 60 -H Expect:100-continue -d Hi %s/api/v1/topics/%s/messages"
+                        .formatted(option, server.httpUrl(), option));
+
+        assertThat(run.output()).contains(protocol + " 100", protocol + " 201");
     }
 
     @Test

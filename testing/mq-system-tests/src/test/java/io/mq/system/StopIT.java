@@ -20,6 +20,7 @@ import io.mq.web.RawHttp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,7 @@ class StopIT {
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Status> subscriptionEnd = new CompletableFuture<>();
+    private final Queue<HttpResponse<String>> responsesWhileStarting = new ConcurrentLinkedQueue<>();
 
     private InetSocketAddress httpAddress;
     private MqClient javaClient;
@@ -113,7 +115,11 @@ class StopIT {
         await().atMost(TIMEOUT)
                 .pollInterval(PAUSE)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> rest.get("/api/v1/health").statusCode() == OK);
+                .until(() -> {
+                    HttpResponse<String> response = rest.get("/api/v1/health");
+                    responsesWhileStarting.add(response);
+                    return response.statusCode() == OK;
+                });
         server.awaitReady();
     }
 
@@ -153,6 +159,15 @@ class StopIT {
     @Test
     void restRequestInProgressGetsItsResponse() {
         assertThat(longPollStatus).isIn(OK, UNAVAILABLE);
+    }
+
+    /** Payara itself responds until it has booted. */
+    @Test
+    void startingNodeAsksClientsToRetry() {
+        assertThat(responsesWhileStarting.stream().dropWhile(response -> response.statusCode() != UNAVAILABLE))
+                .allMatch(response -> response.statusCode() == UNAVAILABLE || response.statusCode() == OK)
+                .anyMatch(response -> response.body().contains("this node is starting")
+                        && response.headers().firstValue("Retry-After").isPresent());
     }
 
     @Test
