@@ -163,7 +163,8 @@ public final class GrpcServer implements Closeable {
             ServerServiceDefinition basic = new TransactionCalls(auth, responses)
                     .in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
-            ServerServiceDefinition queue = RequestParsing.of(new Warnings(auth).in(batches.in(new QueueCalls(auth, responses).in(basic))));
+            ServerServiceDefinition queue =
+                    RequestParsing.of(new Warnings(auth).in(batches.in(new QueueCalls(auth, responses).in(basic))));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))

@@ -316,7 +316,8 @@ class AccessTest {
         lockOut("locked");
         put(new User("owner", Optional.empty(), Set.of("admin"), ""));
         List<Permission> limits = List.of(Permission.parse("describe cluster"));
-        put(AccessToken.of("mq_narrow", "owner", "narrow", Instant.EPOCH, Optional.empty(), limits).toEntry());
+        put(AccessToken.of("mq_narrow", "owner", "narrow", Instant.EPOCH, Optional.empty(), limits)
+                .toEntry());
         server.broker().topics().create(ORDERS, 1, TopicConfig.DEFAULTS).join();
         AccessEntry revoked = AccessToken.of("mq_revoked", "admin", "gone", Instant.EPOCH, Optional.empty(), List.of())
                 .toEntry();
@@ -373,7 +374,10 @@ class AccessTest {
                 .isEqualTo(isOpen ? Code.OK : Code.PERMISSION_DENIED);
         assertThat(call(method, "Bearer mq_narrow"))
                 .as("with an administrator's token for 'describe cluster'")
-                .isEqualTo(isOpen || method.getBareMethodName().equals("DescribeCluster") ? Code.OK : Code.PERMISSION_DENIED);
+                .isEqualTo(
+                        isOpen || method.getBareMethodName().equals("DescribeCluster")
+                                ? Code.OK
+                                : Code.PERMISSION_DENIED);
         assertThat(call(method, basic("admin", "right")))
                 .as("with permission")
                 .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNKNOWN, Code.INTERNAL);
@@ -424,7 +428,8 @@ class AccessTest {
         var stream = MessageQueueServiceGrpc.newBlockingV2Stub(server.channel())
                 .withInterceptors(signedIn("stranger"))
                 .keepConnection();
-        KeepConnectionRequest heartbeat = KeepConnectionRequest.newBuilder().setConnectionId(1).build();
+        KeepConnectionRequest heartbeat =
+                KeepConnectionRequest.newBuilder().setConnectionId(1).build();
         stream.write(heartbeat);
         assertThat(stream.read()).isNotNull();
 

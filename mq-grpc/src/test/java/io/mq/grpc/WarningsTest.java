@@ -36,12 +36,19 @@ class WarningsTest {
         String queue = "topic: 't' consumer_group: 'g' selector: 'a-b > 3'";
         String search = "topic: 't' criteria {filter: 'a-b > 3'}";
 
-        assertThat(warningOf(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), group)).contains("\"gr??e-max\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), group))
+                .contains("\"gr??e-max\"");
         assertThat(warningOf(MessageQueueServiceGrpc.getReceiveMethod(), queue)).contains("\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), queue + " state: READY")).contains("\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getConsumeMethod(), "init {" + queue.replace("topic", "topics") + " ack_mode: QUEUE}")).contains("\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getListScheduledMethod(), search)).contains("$.\"a-b\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(), search)).contains("$.\"a-b\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), queue + " state: READY"))
+                .contains("\"a-b\"");
+        assertThat(warningOf(
+                        MessageQueueServiceGrpc.getConsumeMethod(),
+                        "init {" + queue.replace("topic", "topics") + " ack_mode: QUEUE}"))
+                .contains("\"a-b\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getListScheduledMethod(), search))
+                .contains("$.\"a-b\"");
+        assertThat(warningOf(MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(), search))
+                .contains("$.\"a-b\"");
     }
 
     private <Q extends Message, A> String warningOf(MethodDescriptor<Q, A> method, String request) throws IOException {

@@ -74,7 +74,8 @@ final class ApplicationServer {
         System.setProperty("io.mq.launcher", "true");
         System.setProperty("mq.context-root", "/");
         // This check rejects non-ASCII bytes, which browsers send in cookies. The application installs its own check.
-        System.getProperties().putIfAbsent("org.glassfish.grizzly.http.STRICT_HEADER_VALUE_VALIDATION_RFC_9110", "false");
+        System.getProperties()
+                .putIfAbsent("org.glassfish.grizzly.http.STRICT_HEADER_VALUE_VALIDATION_RFC_9110", "false");
         List<WebApplication> applications = archives.applications();
         boolean isMqAlone = archives.isMqAlone();
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked(), isMqAlone));

@@ -106,7 +106,9 @@ final class ServerClassLoader extends ExplodedURLClassloader {
      * string constant is changed to upper case, which no HTTP/2 header name matches.
      */
     private static byte[] withoutExpectCase(byte[] classFile) {
-        return new String(classFile, ISO_8859_1).replace("\0\6expect", "\0\6EXPECT").getBytes(ISO_8859_1);
+        return new String(classFile, ISO_8859_1)
+                .replace("\0\6expect", "\0\6EXPECT")
+                .getBytes(ISO_8859_1);
     }
 
     /**

@@ -22,7 +22,8 @@ final class StartupResponses {
         try (ZipFile archive = new ZipFile(ear.toFile())) {
             Files.copy(archive.getInputStream(archive.getEntry(WEB_MODULE)), war);
         }
-        URL classes = URI.create("jar:" + war.toUri().toString().replace("!", "%21") + "!/WEB-INF/classes/").toURL();
+        URL classes = URI.create("jar:" + war.toUri().toString().replace("!", "%21") + "!/WEB-INF/classes/")
+                .toURL();
         try (URLClassLoader loader = new URLClassLoader(new URL[] {classes}, server)) {
             return (Runnable) loader.loadClass(HANDLER).getMethod("install").invoke(null);
         } catch (ReflectiveOperationException e) {

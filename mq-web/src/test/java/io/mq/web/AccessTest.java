@@ -97,7 +97,8 @@ class AccessTest {
         }
         return AccessMatrix.operations(openApi).stream()
                 .map(operation -> dynamicTest(operation, () -> {
-                    List<String> invalid = List.of("Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x");
+                    List<String> invalid =
+                            List.of("Bearer mq_unknown", "Bearer mq_ended", "Bearer mq_revoked", "Digest x");
                     matrix().assertRestrictions(operation, "Bearer mq_admin", basic("locked"));
                     matrix().assertPermissions(operation, invalid, basic("stranger"), basic("admin"));
                 }));
@@ -112,8 +113,14 @@ class AccessTest {
         GaugeSnapshot.Builder lag = GaugeSnapshot.builder().name("lag");
         CounterSnapshot.Builder sent = CounterSnapshot.builder().name("sent");
         for (String name : List.of("open", "secret")) {
-            lag.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder().labels(Labels.of("group", name)).value(1).build());
-            sent.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder().labels(Labels.of("topic", name)).value(1).build());
+            lag.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                    .labels(Labels.of("group", name))
+                    .value(1)
+                    .build());
+            sent.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                    .labels(Labels.of("topic", name))
+                    .value(1)
+                    .build());
         }
         server.metrics.register((MultiCollector) () -> MetricSnapshots.of(lag.build(), sent.build()));
 

@@ -45,10 +45,14 @@ class ClosedLongPollTest {
                 directory.resolve("leader"),
                 Leadership.ALONE,
                 Map.of(
-                        "mq.access.sign-in", "off",
-                        "mq.tls.certificate", openSsl.file("server.pem").toString(),
-                        "mq.tls.key", openSsl.file("server.key").toString(),
-                        "mq.tls.accept-plain", "true"));
+                        "mq.access.sign-in",
+                        "off",
+                        "mq.tls.certificate",
+                        openSsl.file("server.pem").toString(),
+                        "mq.tls.key",
+                        openSsl.file("server.key").toString(),
+                        "mq.tls.accept-plain",
+                        "true"));
         leader.installTls();
         follower = leader.follower(directory.resolve("follower"));
     }
@@ -90,11 +94,15 @@ class ClosedLongPollTest {
     @ValueSource(booleans = {false, true})
     void pipelinedRequestIsNotTakenForAClose(boolean isTls) throws IOException {
         try (Socket client = poll(leader, isTls)) {
-            write(client, "GET /api/v1/topics/none HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\nConnection: close\r\n\r\n");
+            write(
+                    client,
+                    "GET /api/v1/topics/none HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\nConnection: close\r\n\r\n");
 
             publish();
 
-            assertThat(client.getInputStream().readAllBytes()).asString(UTF_8).contains("\"attempt\":1", "TOPIC_NOT_FOUND");
+            assertThat(client.getInputStream().readAllBytes())
+                    .asString(UTF_8)
+                    .contains("\"attempt\":1", "TOPIC_NOT_FOUND");
         }
     }
 
@@ -103,15 +111,18 @@ class ClosedLongPollTest {
                 .createSocket(node.address().getAddress(), node.address().getPort());
         client.setTcpNoDelay(true);
         client.setSoTimeout(60_000);
-        write(client, "POST /api/v1/%s HTTP/1.1\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(receive, JSON, WAIT.length(), WAIT));
+        write(
+                client,
+                "POST /api/v1/%s HTTP/1.1\r\nHost: localhost\r\n%s\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(receive, JSON, WAIT.length(), WAIT));
         awaitPolls(1);
         return client;
     }
 
     /** Gives up before a poll would end by itself. */
     private static void awaitPolls(int count) {
-        await().atMost(Duration.ofSeconds(25)).until(() -> leader.broker().status().subscriptions() == count);
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> leader.broker().status().subscriptions() == count);
     }
 
     private static void write(Socket client, String request) throws IOException {
@@ -123,7 +134,8 @@ class ClosedLongPollTest {
     }
 
     private static String call(String method, String path, String body) throws IOException {
-        RawHttp.Answer answer = new RawHttp(leader.address()).send(method, "/api/v1/" + path, body.getBytes(UTF_8), JSON);
+        RawHttp.Answer answer =
+                new RawHttp(leader.address()).send(method, "/api/v1/" + path, body.getBytes(UTF_8), JSON);
         assertThat(answer.status()).as(answer.body()).isBetween(200, 201);
         return answer.body();
     }

@@ -564,7 +564,10 @@ public abstract class RequestsContract {
         assertStatus(404, row("DELETE", "/api/v1/groups/nobody", "", 404).with(offer));
         assertResponse(post("/api/v1/topics", "{\"name\":\"t\",\"partitions\":9}", 409, "TOPIC_EXISTS")
                 .with(JSON, offer[0], offer[1]));
-        assertStatus(200, get(TOPIC, 200).with("Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAMAAABk"));
+        assertStatus(
+                200,
+                get(TOPIC, 200)
+                        .with("Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAMAAABk"));
     }
 
     @Test
@@ -576,17 +579,22 @@ public abstract class RequestsContract {
 
     @Test
     void chunkedRequestGetsContinueBeforeItsFirstChunk() throws IOException {
-        try (Socket client = new Socket(http.server().getAddress(), http.server().getPort())) {
+        try (Socket client =
+                new Socket(http.server().getAddress(), http.server().getPort())) {
             client.setSoTimeout(60_000);
             PrintStream out = new PrintStream(client.getOutputStream(), true, StandardCharsets.UTF_8);
             out.print("POST /api/v1/topics HTTP/1.1\r\nHost: mq\r\nConnection: close\r\n" + JSON
                     + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n");
             String interim = "HTTP/1.1 100 Continue\r\n\r\n";
-            assertThat(client.getInputStream().readNBytes(interim.length())).asString(StandardCharsets.UTF_8).isEqualTo(interim);
+            assertThat(client.getInputStream().readNBytes(interim.length()))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo(interim);
 
             out.print("1b\r\n{\"name\":\"t\",\"partitions\":9}\r\n0\r\n\r\n");
 
-            assertThat(client.getInputStream().readAllBytes()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 409");
+            assertThat(client.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .startsWith("HTTP/1.1 409");
         }
     }
 

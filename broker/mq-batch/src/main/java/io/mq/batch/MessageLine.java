@@ -32,8 +32,22 @@ public final class MessageLine {
 
     /** The members that may be left over from an export. */
     private static final Set<String> EXPORT_MEMBERS = Set.of(
-            "topic", "offset", "timestamp", "messageId", "scheduleId", "dueAt", "payloadBytes", "truncated", "token",
-            "attempt", "attempts", "cause", "reason", "explanation", "original", "decoded");
+            "topic",
+            "offset",
+            "timestamp",
+            "messageId",
+            "scheduleId",
+            "dueAt",
+            "payloadBytes",
+            "truncated",
+            "token",
+            "attempt",
+            "attempts",
+            "cause",
+            "reason",
+            "explanation",
+            "original",
+            "decoded");
 
     private static final Pattern WHITE_SPACE = Pattern.compile("\\s");
 
@@ -82,7 +96,8 @@ public final class MessageLine {
             throw new InvalidMemberException("payload", "is truncated; export it again without 'truncate'");
         }
         if (isExport() && text("payload").isEmpty() && headers().containsKey("mq.damaged")) {
-            throw new InvalidMemberException("payload", "was damaged on disk, so the export lacks it; remove this line");
+            throw new InvalidMemberException(
+                    "payload", "was damaged on disk, so the export lacks it; remove this line");
         }
     }
 
@@ -121,7 +136,8 @@ public final class MessageLine {
 
     /** Returns whether the key or payload depends on an encoding that the caller has to assume. */
     public boolean lacksEncoding() {
-        return encoding().isEmpty() && (members.get("key") instanceof String || members.get("payload") instanceof String);
+        return encoding().isEmpty()
+                && (members.get("key") instanceof String || members.get("payload") instanceof String);
     }
 
     /** Returns whether a REST export as text may have replaced invalid bytes with U+FFFD. */

@@ -236,7 +236,9 @@ public final class RecordCodec {
     }
 
     private static long deadLetterHeaders(ByteBuffer source) {
-        return decodeCompactly(source).headers().stream().filter(RecordCodec::isDeadLetterHeader).count();
+        return decodeCompactly(source).headers().stream()
+                .filter(RecordCodec::isDeadLetterHeader)
+                .count();
     }
 
     /**
@@ -248,7 +250,8 @@ public final class RecordCodec {
         int headers = walk(in, true);
         if (headers > HEADERS_MAX
                 && (headers > HEADERS_MAX + EXEMPT_HEADERS_MAX
-                        || headers > HEADERS_MAX + deadLetterHeaders(in.duplicate().position(start)))) {
+                        || headers
+                                > HEADERS_MAX + deadLetterHeaders(in.duplicate().position(start)))) {
             throw new InvalidBatchException(
                     "it has %d headers, at most %d are allowed".formatted(headers, HEADERS_MAX));
         }

@@ -33,7 +33,8 @@ final class RecordsRegion {
             }
             int start = region.position();
             requireReadable(region.limit(start + length), found);
-            if (length > recordBytesMax && length - RecordCodec.exemptBytes(region.slice(start, length)) > recordBytesMax) {
+            if (length > recordBytesMax
+                    && length - RecordCodec.exemptBytes(region.slice(start, length)) > recordBytesMax) {
                 throw new InvalidBatchException("records: record %d has %d bytes, at most %d are allowed"
                         .formatted(found, length, recordBytesMax));
             }

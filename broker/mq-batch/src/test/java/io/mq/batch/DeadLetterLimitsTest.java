@@ -15,7 +15,9 @@ class DeadLetterLimitsTest {
 
     private static void validate(int bytesMax, int payloadBytes, int headers, Header last) {
         Record record = new Record(
-                        Optional.empty(), ByteBuffer.allocate(payloadBytes), Collections.nCopies(headers, new Header("a", "b")))
+                        Optional.empty(),
+                        ByteBuffer.allocate(payloadBytes),
+                        Collections.nCopies(headers, new Header("a", "b")))
                 .with(List.of(last));
         RecordBatch.of(List.of(record, record)).requireValid(bytesMax, Integer.MAX_VALUE);
     }

@@ -177,7 +177,11 @@ class ShardsTest {
         broker("n3")
                 .transactions()
                 .prepared()
-                .decide("x", true, false, scope -> assertThat(scope.isComplete()).isTrue())
+                .decide(
+                        "x",
+                        true,
+                        false,
+                        scope -> assertThat(scope.isComplete()).isTrue())
                 .join();
 
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -258,7 +258,8 @@ final class LargestCommands {
                 new AlterTopicCommand(2, 0, DELETING),
                 new PutTopicCommand(spreadTopic(15, DELETING)),
                 new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW, 1, true),
-                new AlterTopicCommand(2, 0, DELETING.with(TopicSetting.DESTINATION, "queue://" + "€".repeat(249)), true),
+                new AlterTopicCommand(
+                        2, 0, DELETING.with(TopicSetting.DESTINATION, "queue://" + "€".repeat(249)), true),
                 new PutTopicCommand(spreadTopic(16, WITH_LIFETIME), true, true),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
                 new TrimCommand(PARTITION, Long.MAX_VALUE, MILLIS),

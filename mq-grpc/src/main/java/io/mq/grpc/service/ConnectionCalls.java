@@ -77,7 +77,11 @@ public final class ConnectionCalls {
                 MessageQueueServiceGrpc.getEnsureDestinationMethod(),
                 handler(
                         (session, request) -> session.ensureDestination(
-                                request.getName(), request.getUnescapedName(), request.getQueue(), request.getCreate(), request.getMaxAttempts()),
+                                request.getName(),
+                                request.getUnescapedName(),
+                                request.getQueue(),
+                                request.getCreate(),
+                                request.getMaxAttempts()),
                         done -> EnsureDestinationResponse.getDefaultInstance()));
         return methods.build();
     }

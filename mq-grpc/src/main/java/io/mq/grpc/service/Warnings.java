@@ -35,13 +35,21 @@ public final class Warnings {
                     auth.currentSession().partitionsWarning(request.getName(), request.getPartitions());
             return () -> warning;
         });
-        addFilter(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request -> request.getSettings().getFilter());
-        addFilter(MessageQueueServiceGrpc.getConsumeMethod(), request -> request.getInit().getSelector());
+        addFilter(
+                MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
+                request -> request.getSettings().getFilter());
+        addFilter(
+                MessageQueueServiceGrpc.getConsumeMethod(),
+                request -> request.getInit().getSelector());
         addFilter(MessageQueueServiceGrpc.getReceiveMethod(), request -> request.getSelector());
         addFilter(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), request -> request.getSelector());
         addFilter(MessageQueueServiceGrpc.getAcquireClaimMethod(), request -> "jms:" + request.getSelector());
-        addSearch(MessageQueueServiceGrpc.getListScheduledMethod(), request -> request.getCriteria().getFilter());
-        addSearch(MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(), request -> request.getCriteria().getFilter());
+        addSearch(
+                MessageQueueServiceGrpc.getListScheduledMethod(),
+                request -> request.getCriteria().getFilter());
+        addSearch(
+                MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(),
+                request -> request.getCriteria().getFilter());
     }
 
     private <Q> void addFilter(MethodDescriptor<Q, ?> method, Function<Q, String> filter) {
@@ -63,13 +71,15 @@ public final class Warnings {
 
     private <Q, A> ServerMethodDefinition<Q, A> checked(ServerMethodDefinition<Q, A> method) {
         @SuppressWarnings("unchecked") // add() pairs each method with a check of its request type.
-        Check<Q> check = (Check<Q>) checksByMethod.get(method.getMethodDescriptor().getFullMethodName());
+        Check<Q> check =
+                (Check<Q>) checksByMethod.get(method.getMethodDescriptor().getFullMethodName());
         if (check == null) {
             return method;
         }
         return method.withServerCallHandler((call, headers) -> {
             WarnedCall<Q, A> warned = new WarnedCall<>(call);
-            return new SimpleForwardingServerCallListener<Q>(method.getServerCallHandler().startCall(warned, headers)) {
+            return new SimpleForwardingServerCallListener<Q>(
+                    method.getServerCallHandler().startCall(warned, headers)) {
                 private boolean isChecked;
 
                 @Override

@@ -319,7 +319,8 @@ public final class HttpForwarder {
                                 : BodyPublishers.ofByteArray(request.body()));
         endToEndHeaders(request.headers()).forEach((name, values) -> {
             if (!PROXY_HEADERS.matcher(name).matches()) {
-                values.forEach(value -> onward.header(name, NOT_PRINTABLE_ASCII.matcher(value).replaceAll("?")));
+                values.forEach(value ->
+                        onward.header(name, NOT_PRINTABLE_ASCII.matcher(value).replaceAll("?")));
             }
         });
         return onward.setHeader(FORWARDED_BY, nodeId).build();

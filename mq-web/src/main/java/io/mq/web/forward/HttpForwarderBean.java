@@ -57,7 +57,8 @@ public class HttpForwarderBean {
         return Duration.ofSeconds(2);
     }
 
-    CompletionStage<HttpForwarder.LeaderResponse> send(HttpForwarder.Request request, Leadership leadership, Exchange exchange) {
+    CompletionStage<HttpForwarder.LeaderResponse> send(
+            HttpForwarder.Request request, Leadership leadership, Exchange exchange) {
         return requests.send(request, leadership, exchange::cancelOnDisconnect);
     }
 

@@ -42,17 +42,9 @@ public final class ListenerHooks implements HttpMXBean {
         shutdownGrace = configuration.get(NodeSettings.SHUTDOWN_GRACE);
         shortcut = new PublishShortcut(router, authenticator);
         exchanges = ExchangeFilter.install(
-                PayaraListener.transport(),
-                memory,
-                configuration,
-                tls,
-                authenticator,
-                leaderWait,
-                shortcut);
+                PayaraListener.transport(), memory, configuration, tls, authenticator, leaderWait, shortcut);
         probes = new HttpServerProbe[] {
-            new MalformedPathProbe(),
-            new SendBufferProbe(),
-            exchanges.adoptingOlderConnections()
+            new MalformedPathProbe(), new SendBufferProbe(), exchanges.adoptingOlderConnections()
         };
         PayaraListener.filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         tls.server().ifPresent(ListenerHooks::secure);

@@ -50,7 +50,9 @@ public final class BulkJson {
                     MessageJson.headersOf(line.headers()));
             messages.add(
                     line.partition().map(OptionalInt::of).orElse(OptionalInt.empty()),
-                    line.find("ttl").map(ttl -> Expiry.withTtl(record, Field.duration("ttl", ttl))).orElse(record));
+                    line.find("ttl")
+                            .map(ttl -> Expiry.withTtl(record, Field.duration("ttl", ttl)))
+                            .orElse(record));
         }
     }
 

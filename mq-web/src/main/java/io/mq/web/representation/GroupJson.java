@@ -328,13 +328,25 @@ public final class GroupJson {
                             + " their oldest messages")
             List<String> topics,
 
-            @Schema(nullable = true, description = "Only in the response to a change: the filter may not mean what was intended")
+            @Schema(
+                    nullable = true,
+                    description = "Only in the response to a change: the filter may not mean what was intended")
             String warning) {
 
         public static GroupConfig of(GroupSettings settings, Optional<String> warning) {
             if (!settings.isQueue()) {
                 return new GroupConfig(
-                        settings.kind().name(), settings.filter(), null, null, null, null, null, null, null, null, warning.orElse(null));
+                        settings.kind().name(),
+                        settings.filter(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        warning.orElse(null));
             }
             RetryPolicy retries = settings.retries();
             return new GroupConfig(

@@ -78,7 +78,8 @@ public final class ScheduleJson {
             @Schema(description = "Present if the filter may not mean what was intended")
             String warning) {
 
-        public static ScheduledList of(SchedulePage<ScheduledMessage> page, MessageBody body, Optional<String> warning) {
+        public static ScheduledList of(
+                SchedulePage<ScheduledMessage> page, MessageBody body, Optional<String> warning) {
             return new ScheduledList(
                     page.matches().stream()
                             .map(message -> ScheduledEntry.of(message, body))

@@ -23,8 +23,9 @@ public final class JsonLines {
 
     private static final int QUOTED_CHARS = 30;
 
-    private static final String SHAPE_ADVICE = "; each line is a message such as {\"payload\": \"SGk=\"}; delay, deliverAt"
-            + " and durability are query parameters, and 'mq publish' reads other formats";
+    private static final String SHAPE_ADVICE =
+            "; each line is a message such as {\"payload\": \"SGk=\"}; delay, deliverAt"
+                    + " and durability are query parameters, and 'mq publish' reads other formats";
 
     private final Reader text;
     private final char[] piece = new char[4096];
@@ -42,7 +43,8 @@ public final class JsonLines {
      * @param encoding the encoding of lines that state none
      * @throws BrokerException if an object is invalid or the action rejects it; the error names the line where it starts
      */
-    public static void forEach(byte[] body, MediaType mediaType, Optional<String> encoding, Consumer<MessageLine> action) {
+    public static void forEach(
+            byte[] body, MediaType mediaType, Optional<String> encoding, Consumer<MessageLine> action) {
         new JsonLines(BodyText.reader(body, mediaType)).split(object -> {
             MessageLine message = new MessageLine(LineMembers.parse(object), encoding);
             message.findUnknownMember().ifPresent(name -> {
@@ -93,7 +95,10 @@ public final class JsonLines {
                     number,
                     Field.invalid("body", "is not valid JSON; check the quotes, commas and braces of this object"));
         } catch (MessageLine.InvalidMemberException e) {
-            throw at(firstLine, number, BrokerException.of(Reason.INVALID_FIELD, e.getMessage(), Map.of("field", e.member())));
+            throw at(
+                    firstLine,
+                    number,
+                    BrokerException.of(Reason.INVALID_FIELD, e.getMessage(), Map.of("field", e.member())));
         } catch (BrokerException e) {
             throw at(firstLine, number, e);
         }

@@ -111,7 +111,8 @@ public class GroupsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
         return responder.of(
-                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()), settings -> GroupConfig.of(settings, HyphenatedNames.warning(settings.filter())));
+                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()),
+                settings -> GroupConfig.of(settings, HyphenatedNames.warning(settings.filter())));
     }
 
     @PUT

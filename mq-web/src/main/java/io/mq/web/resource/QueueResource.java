@@ -120,9 +120,10 @@ public class QueueResource {
                 .after(polled)
                 .thenCompose(leasedBatch -> send(leasedBatch, encoding))
                 // A disconnect is no error of the server, so it must not be logged as one.
-                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof CancellationException && exchange.isClosed()
-                        ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> Failures.cause(failure) instanceof CancellationException && exchange.isClosed()
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /**

@@ -53,7 +53,8 @@ public class ScheduleResource {
                                 .mapToLong(message ->
                                         MessageJson.heapBytes(message.stored().record()))
                                 .sum())
-                .thenCompose(page -> responder.sendJson(encoding, body -> ScheduledList.of(page, body, parameters.warning())));
+                .thenCompose(page ->
+                        responder.sendJson(encoding, body -> ScheduledList.of(page, body, parameters.warning())));
     }
 
     @POST
@@ -66,7 +67,8 @@ public class ScheduleResource {
             @BeanParam ScheduleParameters parameters) {
         parameters.requireValues();
         return responder.of(
-                session.schedule().cancelMatching(parameters.toQuery(topic), isAll, isDryRun), cancelled -> CancelledMessages.of(cancelled, parameters.warning()));
+                session.schedule().cancelMatching(parameters.toQuery(topic), isAll, isDryRun),
+                cancelled -> CancelledMessages.of(cancelled, parameters.warning()));
     }
 
     @DELETE

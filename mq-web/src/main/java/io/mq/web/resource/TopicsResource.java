@@ -114,7 +114,8 @@ public class TopicsResource {
             TopicDescription description = session.describeTopic(topic);
             return responder.of(
                     session.watch().sample(),
-                    sample -> TopicDetails.of(description, Optional.of(sample.rateOf(description.topic())), Optional.empty()));
+                    sample -> TopicDetails.of(
+                            description, Optional.of(sample.rateOf(description.topic())), Optional.empty()));
         });
     }
 

@@ -124,15 +124,17 @@ class HttpForwarderTest {
     @Test
     void drainEndsLongPollsButNotWrites() throws Exception {
         var fetch = requests.send(get("/late"), leadership, call -> {});
-        var receive = requests.send(new Request("POST", "/late/groups/g/receive", Map.of(), NO_BODY), leadership, call -> {});
+        var receive =
+                requests.send(new Request("POST", "/late/groups/g/receive", Map.of(), NO_BODY), leadership, call -> {});
 
         requests.drain();
 
         assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(fetch));
         assertRefused(Reason.OUTCOME_UNKNOWN, "n1", () -> get(receive));
-        assertRefused(Reason.SHUTTING_DOWN, "another node", () -> get(requests.send(get("/late"), leadership, call -> {})));
-        LeaderResponse write =
-                get(requests.send(new Request("POST", "/groups/receive/seek", Map.of(), NO_BODY), leadership, call -> {}));
+        assertRefused(
+                Reason.SHUTTING_DOWN, "another node", () -> get(requests.send(get("/late"), leadership, call -> {})));
+        LeaderResponse write = get(
+                requests.send(new Request("POST", "/groups/receive/seek", Map.of(), NO_BODY), leadership, call -> {}));
         write.body().close();
         assertThat(write.status()).isEqualTo(418);
     }
@@ -194,7 +196,8 @@ class HttpForwarderTest {
                                         "X-Mine", List.of("1"),
                                         "X-Other", List.of("2")),
                                 NO_BODY),
-                        leadership, call -> {}))
+                        leadership,
+                        call -> {}))
                 .body()
                 .close();
 
@@ -258,7 +261,8 @@ class HttpForwarderTest {
         open.forEach(request -> assertThatThrownBy(() -> get(request)).isNotNull());
         leads(leader.getAddress());
 
-        assertThat(get(requests.send(get("/x"), leadership, call -> {})).status()).isEqualTo(418);
+        assertThat(get(requests.send(get("/x"), leadership, call -> {})).status())
+                .isEqualTo(418);
     }
 
     private RecordedHttpRequest forwardSignedIn() throws Exception {

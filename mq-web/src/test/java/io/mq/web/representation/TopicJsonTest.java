@@ -55,7 +55,8 @@ class TopicJsonTest {
     @Test
     void zeroLocalRetentionDiffersFromOff() {
         TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "0", null));
-        TopicConfig removal = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off", null));
+        TopicConfig removal =
+                TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off", null));
 
         assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
                 .contains(Duration.ZERO);

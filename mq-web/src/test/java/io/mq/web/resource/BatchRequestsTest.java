@@ -39,14 +39,18 @@ class BatchRequestsTest extends RequestsThroughFollower {
         assertThat(batch(201, "", "{'payload': 'shipped'}" + fromCli)).contains("'assumedEncoding':'base64'");
         assertThat(batch(201, "", fromCli)).contains("'assumedEncoding':'utf8'");
         assertThat(batch(201, "?encoding=base64", "{'payload': 'YW\\nJj'}")).doesNotContain("'assumedEncoding'");
-        assertThat(batch(201, "", "{'payload': 'a', 'encoding': 'utf8'}{'payload': {}}")).doesNotContain("'assumedEncoding'");
+        assertThat(batch(201, "", "{'payload': 'a', 'encoding': 'utf8'}{'payload': {}}"))
+                .doesNotContain("'assumedEncoding'");
     }
 
     @Test
     void valuesOtherThanStringsBecomeCompactJson() {
         String json = "{'a':[1.50,1e3,{},[],null,true],'b':'ä\\n\\'\\u0001'}";
 
-        batch(201, "", "{'key': 1234, 'payload': %s, 'headers': {'a_b': null, 'n': [1]}}".formatted(json.replace(",", " , ")));
+        batch(
+                201,
+                "",
+                "{'key': 1234, 'payload': %s, 'headers': {'a_b': null, 'n': [1]}}".formatted(json.replace(",", " , ")));
 
         assertThat(get(topic + "/partitions/0/messages/0")).isEqualTo(json);
         assertThat(fetch(0)).contains("'key':'1234'", "'a_b':''", "'n':'[1]'");

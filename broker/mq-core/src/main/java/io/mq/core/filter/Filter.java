@@ -1,12 +1,9 @@
 package io.mq.core.filter;
 
+import io.mq.batch.Record;
 import java.util.Collections;
 import java.util.Set;
-import io.mq.batch.Record;
-import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A message selector (Jakarta Messaging 3.1, section 3.8.1) over a message's headers, key, timestamp and delivery
@@ -26,23 +23,23 @@ public final class Filter {
     private static final int SELECTOR_LENGTH_MAX = 256 << 10;
 
     private static final String STRICT_PREFIX = "jms:";
-    
 
     private final String text;
     private final Expression condition;
     private final boolean usesAttempt;
     private final int heapBytes;
-private final int cost;
+    private final int cost;
 
     /** Null unless the filter belongs to a search. */
     private final SearchNames searchNames;
 
-    private Filter(String text, Expression condition, boolean usesAttempt, int heapBytes, int cost, SearchNames searchNames) {
+    private Filter(
+            String text, Expression condition, boolean usesAttempt, int heapBytes, int cost, SearchNames searchNames) {
         this.text = text;
         this.condition = condition;
         this.usesAttempt = usesAttempt;
         this.heapBytes = heapBytes;
-this.cost = cost;
+        this.cost = cost;
         this.searchNames = searchNames;
     }
 
@@ -72,14 +69,24 @@ this.cost = cost;
             return ALL;
         }
         if (text.length() > lengthMax) {
- throw Tokens.refusal(field, text, lengthMax, "a " + field + " may have at most " + lengthMax + " characters; shorten it");
+            throw Tokens.refusal(
+                    field,
+                    text,
+                    lengthMax,
+                    "a " + field + " may have at most " + lengthMax + " characters; shorten it");
         }
         if (body.isBlank()) {
             return ALL;
         }
         Parser parser = new Parser(field, body, isStrict, searchNames);
         Expression condition = parser.parse();
-        return new Filter(text, condition, parser.usesAttempt(), parser.heapBytes() + 4 * text.length(), parser.cost(), searchNames);
+        return new Filter(
+                text,
+                condition,
+                parser.usesAttempt(),
+                parser.heapBytes() + 4 * text.length(),
+                parser.cost(),
+                searchNames);
     }
 
     /** Returns whether the result for a message can change from one delivery attempt to the next. */

@@ -13,8 +13,9 @@ public final class HyphenatedNames {
     private static final String PART = "\\p{javaJavaIdentifierPart}";
 
     /** Also matches quoted text, numbers and {@code AND-1}, so that their hyphens are skipped. */
-    private static final Pattern WORD = Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\d[.\\w]*+|(?i:between|and|or|not)-(?=\\d)"
-            + "|(" + PART + "(?:[-.]?" + PART + "|\\[[\\d*]++])*+)");
+    private static final Pattern WORD =
+            Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\d[.\\w]*+|(?i:between|and|or|not)-(?=\\d)" + "|(" + PART
+                    + "(?:[-.]?" + PART + "|\\[[\\d*]++])*+)");
 
     /** Keeps a warning small enough for gRPC metadata. */
     private static final int SHOWN_CHARS_MAX = 100;

@@ -74,10 +74,10 @@ final class Parser {
     }
 
     int cost() {
- return tokens.cost();
-}
+        return tokens.cost();
+    }
 
-boolean usesAttempt() {
+    boolean usesAttempt() {
         return usesAttempt;
     }
 
@@ -208,7 +208,10 @@ boolean usesAttempt() {
     private Expression equality(Term left, boolean wanted, Term right) {
         Expression other = left.type() == ValueType.ANY ? right.value() : require(left.type(), right);
         // A search is exempt, because it converts the string when it meets a JSON number.
-        if (wanted && searchNames == null && left.isName() && other instanceof Term.Constant constant
+        if (wanted
+                && searchNames == null
+                && left.isName()
+                && other instanceof Term.Constant constant
                 && Values.unwrapped(constant.value()) instanceof String text) {
             return new Equalities(left, new HashSet<>(Set.of(text)));
         }
@@ -352,9 +355,10 @@ boolean usesAttempt() {
     private Term named(String name, int place) {
         names++;
         usesAttempt |= name.equals("JMSXDeliveryCount") || (!isStrict && name.equals("attempt"));
-        Term term = isStrict ? Term.strictlyNamed(name, place)
+        Term term = isStrict
+                ? Term.strictlyNamed(name, place)
                 : Term.named(name, place, searchNames == null ? Term::header : this::field);
- return term.withName(name);
+        return term.withName(name);
     }
 
     private Term header(String name, int place) {

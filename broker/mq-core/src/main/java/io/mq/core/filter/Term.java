@@ -79,6 +79,4 @@ record Term(ValueType type, int place, Expression value, String name) {
             default -> new Term(ValueType.ANY, place, message -> JmsFields.property(message, name));
         };
     }
-
-    
 }

@@ -41,7 +41,7 @@ final class Tokens {
     private final boolean hasPaths;
     private int count;
     private int freeChars;
-private int start;
+    private int start;
     private int end;
     private Kind kind;
     private String value;
@@ -123,8 +123,10 @@ private int start;
             start++;
         }
         if (cost() > Filter.LENGTH_MAX) {
-            throw refusal(start, "a selector may have at most " + Filter.LENGTH_MAX
-                    + " characters besides IN lists of strings and chains such as id = 'a' OR id = 'b'; shorten it");
+            throw refusal(
+                    start,
+                    "a selector may have at most " + Filter.LENGTH_MAX
+                            + " characters besides IN lists of strings and chains such as id = 'a' OR id = 'b'; shorten it");
         }
         if (start == text.length()) {
             kind = Kind.END;

@@ -19,7 +19,8 @@ public record DestinationName(boolean isQueue, String unescaped) {
         boolean isQueue = text.startsWith(QUEUE);
         if ((!isQueue && !text.startsWith(TOPIC)) || text.length() > QUEUE.length() + Names.CHARS_MAX) {
             throw Bounds.invalid(
-                    "config.destination", "must be queue://NAME or topic://NAME, with a name of at most 249 characters");
+                    "config.destination",
+                    "must be queue://NAME or topic://NAME, with a name of at most 249 characters");
         }
         return new DestinationName(isQueue, text.substring(QUEUE.length()));
     }

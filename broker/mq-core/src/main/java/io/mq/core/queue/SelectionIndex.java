@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import java.util.Arrays;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead.Entry;
@@ -9,6 +8,7 @@ import io.mq.core.backlog.RecentOffsets;
 import io.mq.core.filter.Filter;
 import io.mq.core.filter.JmsFields;
 import io.mq.core.read.ReadResult;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntPredicate;
 
 /**
  * The messages of one partition that match a {@link Selection}, shared by the members with that selection. A cursor

@@ -115,7 +115,10 @@ public final class AccessAdministration {
      */
     private void requireAdministratorOr(String user) {
         Caller caller = authorizer.caller();
-        if (!caller.isKnown() || !caller.name().equals(user) || authorizer.identity() instanceof Identity.Token || authorizer.isLockedOut()) {
+        if (!caller.isKnown()
+                || !caller.name().equals(user)
+                || authorizer.identity() instanceof Identity.Token
+                || authorizer.isLockedOut()) {
             requireAdministrator();
         }
     }
@@ -335,7 +338,8 @@ public final class AccessAdministration {
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
-        String name = owner.map(Subject::normalized).orElseGet(() -> authorizer.caller().name());
+        String name = owner.map(Subject::normalized)
+                .orElseGet(() -> authorizer.caller().name());
         requireAdministratorOr(name);
         requireUser(name);
         String validLabel = Subject.requireValidName("label", label);

@@ -170,7 +170,9 @@ public final class Authorizer {
 
     /** One rule for {@code tmp.*} covers all temporary names, but must not let users read each other's replies. */
     boolean isPrivateToOther(String name) {
-        return identity != null && ownership.isPrivateToOther(name, known().caller.name()) && !isOperator();
+        return identity != null
+                && ownership.isPrivateToOther(name, known().caller.name())
+                && !isOperator();
     }
 
     /** Returns whether the caller has {@code alter} on the cluster, which gives access to what other users own. */
@@ -207,7 +209,8 @@ public final class Authorizer {
     /** Returns whether the caller is excluded from every operation on every resource. */
     boolean isLockedOut() {
         return Stream.of(Kind.values())
-                .allMatch(kind -> kind.operations().stream().allMatch(operation -> isExcludedEverywhere(operation, kind)));
+                .allMatch(kind ->
+                        kind.operations().stream().allMatch(operation -> isExcludedEverywhere(operation, kind)));
     }
 
     private boolean isExcludedEverywhere(Operation operation, Kind kind) {

@@ -46,7 +46,11 @@ public final class ConnectionSession {
     private void requireOwner(String action, long connection, Predicate<Claim> isAffected) {
         requireAllowed();
         if (!authorizer.caller().limits().isEmpty()
-                && !connections.ownership().heldBy(userName(), connection).filter(isAffected).allMatch(this::isWithinTokenLimits)) {
+                && !connections
+                        .ownership()
+                        .heldBy(userName(), connection)
+                        .filter(isAffected)
+                        .allMatch(this::isWithinTokenLimits)) {
             throw authorizer.refusedOwner(action, "a connection's claims", "one of their topics or groups");
         }
     }

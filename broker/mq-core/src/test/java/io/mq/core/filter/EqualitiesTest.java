@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class EqualitiesTest {
 
-    private static final Record MESSAGE = Records.record(
-            "2", "", new Header("a", "1"), new Header("n", "1"), new Header("mq.types", "n=int"));
+    private static final Record MESSAGE =
+            Records.record("2", "", new Header("a", "1"), new Header("n", "1"), new Header("mq.types", "n=int"));
 
     private static boolean matches(String selector) {
         return Filter.parseSelector(selector).matches(MESSAGE, 0, 1, () -> "1-0-0");
@@ -41,8 +41,8 @@ class EqualitiesTest {
         String[] forms = {"%s OR %s", "(%s OR %s)", "%s AND %s", "NOT (%s OR %s)"};
         return depth == 0
                 ? "%s = '%d'".formatted(names[random.nextInt(names.length)], random.nextInt(4))
-                : forms[random.nextInt(forms.length)]
-                        .formatted(condition(random, depth - 1), condition(random, random.nextInt(depth)));
+                : forms[random.nextInt(forms.length)].formatted(
+                        condition(random, depth - 1), condition(random, random.nextInt(depth)));
     }
 
     @Test

@@ -96,7 +96,7 @@ class StrictFilterTest {
                 "i + 1"
             })
     void isRefused(String selector) {
-        assertThatThrownBy(() -> Filter.parseSelector( "jms:" + selector))
+        assertThatThrownBy(() -> Filter.parseSelector("jms:" + selector))
                 .hasMessageStartingWith("selector is invalid at character");
     }
 
@@ -116,6 +116,7 @@ class StrictFilterTest {
                 .contains("a b");
         assertThat(Filter.parse("jms:JMSCorrelationID = 'a' OR x = 'b'").correlationIds())
                 .isEmpty();
-        assertThat(Filter.parse("jms:JMSCorrelationID = 'a''b'").correlationIds()).containsExactly("a'b");
-}
+        assertThat(Filter.parse("jms:JMSCorrelationID = 'a''b'").correlationIds())
+                .containsExactly("a'b");
+    }
 }

@@ -58,10 +58,15 @@ class OwnerAccessTest extends SessionFixture {
 
     private Session token(String... limits) {
         String secret = admin.access()
-                .createToken(Optional.of("ann"), "narrow", Optional.empty(), Stream.of(limits).map(Permission::parse).toList())
+                .createToken(
+                        Optional.of("ann"),
+                        "narrow",
+                        Optional.empty(),
+                        Stream.of(limits).map(Permission::parse).toList())
                 .join()
                 .secret();
-        return sessions.signIn(new Credentials(Optional.of("Bearer " + secret), List.of(), "192.0.2.1")).join();
+        return sessions.signIn(new Credentials(Optional.of("Bearer " + secret), List.of(), "192.0.2.1"))
+                .join();
     }
 
     private void assertDenied(Supplier<CompletableFuture<?>> call) {
@@ -126,7 +131,10 @@ class OwnerAccessTest extends SessionFixture {
     void tokenThatCoversEveryPartCommits() {
         deny("ann", "all topic:other");
 
-        token("publish topic:pay*", "consume topic:news", "consume group:w").transactions().decide("x", true).join();
+        token("publish topic:pay*", "consume topic:news", "consume group:w")
+                .transactions()
+                .decide("x", true)
+                .join();
 
         assertThat(fixture.fetch("payroll", 0, 0)).containsExactly("paid");
     }
@@ -148,7 +156,10 @@ class OwnerAccessTest extends SessionFixture {
         assertCannotEndClaims(publisher);
         assertDenied(() -> publisher.connections().release(CONNECTION, 3));
 
-        token("all topic:tmp.*", "consume group:s").connections().close(CONNECTION).join();
+        token("all topic:tmp.*", "consume group:s")
+                .connections()
+                .close(CONNECTION)
+                .join();
         assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic(replies.name()));
     }
 
@@ -163,8 +174,10 @@ class OwnerAccessTest extends SessionFixture {
         bob.queues().alterGroup("count", filter, List.of()).join();
 
         assertDenied(() -> bob.queues().alterGroup("count", new GroupChange().build(), topics));
-        assertDenied(() -> bob.queues().alterGroup("count", new GroupChange().filter("").build(), topics));
-        assertDenied(() -> bob.seek(new SeekRequest("count", replies.name(), OptionalInt.empty(), StartPosition.EARLIEST, false)));
+        assertDenied(() ->
+                bob.queues().alterGroup("count", new GroupChange().filter("").build(), topics));
+        assertDenied(() ->
+                bob.seek(new SeekRequest("count", replies.name(), OptionalInt.empty(), StartPosition.EARLIEST, false)));
         assertDenied(() -> bob.queues().alterGroup(replies.name(), filter, List.of()));
 
         ann.queues().alterGroup("own", filter, topics).join();
@@ -185,9 +198,13 @@ class OwnerAccessTest extends SessionFixture {
         AccessAdministration access = admin.access();
         access.createUser(decomposed, Optional.empty(), Set.of()).join();
 
-        access.alterUser(decomposed, Optional.empty(), Optional.of(Set.of("viewer"))).join();
-        access.createToken(Optional.of(decomposed), "job", Optional.empty(), List.of()).join();
+        access.alterUser(decomposed, Optional.empty(), Optional.of(Set.of("viewer")))
+                .join();
+        access.createToken(Optional.of(decomposed), "job", Optional.empty(), List.of())
+                .join();
 
-        assertThat(access.explain(Optional.of(decomposed), "describe", "cluster").isAllowed()).isTrue();
+        assertThat(access.explain(Optional.of(decomposed), "describe", "cluster")
+                        .isAllowed())
+                .isTrue();
     }
 }

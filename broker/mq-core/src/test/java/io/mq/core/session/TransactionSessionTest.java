@@ -84,7 +84,9 @@ class TransactionSessionTest extends SessionFixture {
         assertRefused(
                 Reason.QUOTA_EXCEEDED,
                 () -> alice.transact(publishing(2, "news")).join());
-        admin.access().alterUser("alice", Optional.empty(), Optional.of(Set.of())).join();
+        admin.access()
+                .alterUser("alice", Optional.empty(), Optional.of(Set.of()))
+                .join();
 
         assertThat(alice.decide("x", true).join()).isEqualTo(TransactionState.COMMITTED);
         assertThat(fixture.fetch("news", 0, 0)).hasSize(20);

@@ -21,8 +21,9 @@ public record TopicCommand(CliInvocation call) {
         @Option(
                 names = {"--partitions", "-p"},
                 paramLabel = "N",
-                description = "Number of partitions, which can only be increased. That moves keys, which can reorder their"
-                        + " messages. Default for a new topic: 1.")
+                description =
+                        "Number of partitions, which can only be increased. That moves keys, which can reorder their"
+                                + " messages. Default for a new topic: 1.")
         private Integer partitions;
 
         @Option(

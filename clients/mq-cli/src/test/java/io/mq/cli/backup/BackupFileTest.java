@@ -25,7 +25,8 @@ class BackupFileTest {
         BackupFile file = new BackupFile(path, new StopRequest());
         Content zeros = new Content(Optional.empty(), new byte[2 << 20], Map.of());
 
-        file.write(Json.empty(), sink -> sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, zeros, Optional.empty())));
+        file.write(
+                Json.empty(), sink -> sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, zeros, Optional.empty())));
 
         try (InputStream in = new GZIPInputStream(Files.newInputStream(path))) {
             assertThat(in.readAllBytes().length).isBetween(2 << 20, 3 << 20);

@@ -71,7 +71,8 @@ class MigratedApplicationTest {
             context.commit();
 
             for (int attempt = 1; attempt <= 12; attempt++) {
-                assertThat(consumer.receive().getIntProperty("JMSXDeliveryCount")).isEqualTo(attempt);
+                assertThat(consumer.receive().getIntProperty("JMSXDeliveryCount"))
+                        .isEqualTo(attempt);
                 context.rollback();
             }
         }

@@ -40,7 +40,16 @@ final class NameChecks {
             List.of("...", "-h.jsp", "__proto__", "....x", "WEB-INF", "messages");
 
     private static final List<String> USER_PIECES = List.of(
-            "CORP\\ann", "..", "../../../../../a", ".", "...", "/", "spiffe://a/", "-a b+c", "@;=?#&", "{\"<|>^`$[]}",
+            "CORP\\ann",
+            "..",
+            "../../../../../a",
+            ".",
+            "...",
+            "/",
+            "spiffe://a/",
+            "-a b+c",
+            "@;=?#&",
+            "{\"<|>^`$[]}",
             Normalizer.normalize("ë名😀", Normalizer.Form.NFD));
 
     private final Browser browser;
@@ -60,7 +69,10 @@ final class NameChecks {
     static void run(Browser browser, ServerProcess server, Login login, Path home) {
         TestShell shell = TestShell.in(home, "");
         shell.run("context add admin --use --user admin --server %s --ca '%s' --password-file '%s'"
-                        .formatted(server.httpUrl(), login.authorities().orElseThrow(), login.secret().orElseThrow()))
+                        .formatted(
+                                server.httpUrl(),
+                                login.authorities().orElseThrow(),
+                                login.secret().orElseThrow()))
                 .ok();
         ManagedChannel channel = login.channel(server.grpcAddress()).build();
         try {
@@ -78,7 +90,9 @@ final class NameChecks {
     }
 
     private static String combine(List<String> pieces, Random random) {
-        return random.ints(random.nextInt(2, 8), 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+        return random.ints(random.nextInt(2, 8), 0, pieces.size())
+                .mapToObj(pieces::get)
+                .collect(Collectors.joining());
     }
 
     private void topicGroupAndXid(String name) {
@@ -91,13 +105,19 @@ final class NameChecks {
 
         api.call("POST", "transactions/" + name + "/commit", Map.of());
         mq("transaction forget", name);
-        assertThat(api.get("topics/" + name).get("messages").getAsLong()).as(name).isOne();
+        assertThat(api.get("topics/" + name).get("messages").getAsLong())
+                .as(name)
+                .isOne();
         assertThat(mq("group describe", name)).contains(name);
         browser.open("topics?search=" + name);
         click("href", "#/topics/" + name);
-        browser.sees("1 message found").open("groups/" + name + "/settings").sees("Filter").open("cluster");
+        browser.sees("1 message found")
+                .open("groups/" + name + "/settings")
+                .sees("Filter")
+                .open("cluster");
 
-        queue.deleteConsumerGroup(DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(name).build());
+        queue.deleteConsumerGroup(
+                DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(name).build());
         mq("topic delete", name);
     }
 
@@ -131,6 +151,7 @@ final class NameChecks {
                     .find(control => control.getAttribute(arguments[0]) === arguments[1]);
                 found?.click();
                 return Boolean(found);""";
-        Browser.eventually(() -> assertThat(browser.run(script, attribute, value)).as(value).isEqualTo(true));
+        Browser.eventually(() ->
+                assertThat(browser.run(script, attribute, value)).as(value).isEqualTo(true));
     }
 }

@@ -93,11 +93,12 @@ public final class PreparedTransactions {
         Function<Transactions, Stream<TransactionRow>> query = table -> table.find(coordinator.id()).stream();
         Function<Stream<TransactionRow>, TransactionScope> toScope =
                 rows -> TransactionScope.of(coordinator, rows.toList(), shards.state()::topic);
-        TransactionScope local =
-                toScope.apply(shards.all().stream().flatMap(shard -> query.apply(shard.state().transactions())));
+        TransactionScope local = toScope.apply(
+                shards.all().stream().flatMap(shard -> query.apply(shard.state().transactions())));
         return local.isComplete()
                 ? CompletableFuture.completedFuture(local)
-                : readUpToDate(query).thenApply(rows -> toScope.apply(rows.stream().map(ShardRow::row)));
+                : readUpToDate(query)
+                        .thenApply(rows -> toScope.apply(rows.stream().map(ShardRow::row)));
     }
 
     private TransactionState decided(String xid, TransactionResult result) {

@@ -30,7 +30,8 @@ public record TransactionScope(
                 isComplete &= tryAdd(published, topics.apply(part.log().topicId()));
             }
             for (TransactionParts.AckPart part : row.parts().acks()) {
-                isComplete &= tryAdd(consumed, topics.apply(part.queue().partition().topicId()));
+                isComplete &=
+                        tryAdd(consumed, topics.apply(part.queue().partition().topicId()));
                 groups.add(part.queue().group());
             }
         }

@@ -157,9 +157,8 @@ public final class Catalog implements StatePart {
 
     private static Topic requireSame(Topic present, CreateTopicCommand command) {
         // The broker records a destination by itself, so a request need not repeat it.
-        TopicConfig requested = present.config()
-                .only(TopicSetting.DESTINATION::equals)
-                .plus(command.config());
+        TopicConfig requested =
+                present.config().only(TopicSetting.DESTINATION::equals).plus(command.config());
         if (present.partitions() == command.partitions() && present.config().equals(requested)) {
             return present;
         }
