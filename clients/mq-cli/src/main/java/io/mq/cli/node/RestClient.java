@@ -36,7 +36,7 @@ public final class RestClient {
      * Creates a client without connecting.
      *
      * @param timeout the socket read timeout
-     * @param warnings receives the {@code warning} of each response that has one
+     * @param warnings receives the warning of each response that has one
      */
     public RestClient(Target target, Duration timeout, StopRequest stop, Consumer<String> warnings) {
         this.target = target;

@@ -56,7 +56,8 @@ class CamelTest {
     })
     void eachOutstandingRequestGetsItsOwnReply(int count, String options) throws Exception {
         MqConnectionFactory factory = new MqConnectionFactory("127.0.0.1:" + broker.port());
-        try (CamelContext camel = new DefaultCamelContext()) {
+        CamelContext camel = new DefaultCamelContext();
+ try {
             camel.addComponent("jms", JmsComponent.jmsComponentAutoAcknowledge(factory));
             camel.start();
             Endpoint endpoint = camel.getEndpoint("jms:queue:requests?requestTimeout=500000&" + options);
@@ -74,7 +75,9 @@ class CamelTest {
             for (int i = 0; i < count; i++) {
                 assertThat(exchanges.get(i).get().getMessage().getBody()).isEqualTo("re: request " + i);
             }
-        }
+        } finally {
+ camel.stop();
+}
     }
 
     private static void replyToAll(MqConnectionFactory factory, int count) throws JMSException {
