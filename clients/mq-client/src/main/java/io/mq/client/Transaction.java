@@ -81,6 +81,34 @@ public final class Transaction implements AutoCloseable {
     }
 
     /**
+     * Takes over the new lease of a message that this transaction has acked under a lease that has since ended.
+     *
+     * @return true if so; the caller must then not process the message again
+     * @hidden for internal use only
+     */
+    public boolean tryReplaceLease(LeasedMessage message) {
+        return pending.tryReplaceLease(message.lease());
+    }
+
+    /**
+     * Lets the transaction commit without its messages to temporary destinations that no longer exist.
+     *
+     * @hidden for internal use only
+     */
+    public void dropUndeliverableReplies() {
+        pending.dropUndeliverableReplies();
+    }
+
+    /**
+     * Runs a non-blocking action once the transaction is committed or prepared.
+     *
+     * @hidden for internal use only
+     */
+    public void whenTransacted(Runnable action) {
+        pending.whenTransacted(action);
+    }
+
+    /**
      * Adds the commit of a consumer's offsets, up to and including these messages. Pass every message, in the order of
      * delivery and before processing it. If one of the partitions has had another owner since, the commit fails with
      * {@code PARTITION_LOST} or {@code COMMIT_FENCED}.

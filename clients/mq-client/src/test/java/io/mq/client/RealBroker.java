@@ -105,6 +105,10 @@ public final class RealBroker {
         registry.report().forEach(client -> registry.disconnect(client.info().id()));
     }
 
+    public long droppedReplies() {
+        return broker.transactions().monitor().droppedReplies();
+    }
+
     Broker core() {
         return broker;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
 /** A TCP proxy between a client and a test server that can drop responses and connections. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
 
     private final ServerSocket serverSocket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -22,7 +22,7 @@ final class Relay implements AutoCloseable {
     private volatile boolean dropsResponses;
     private boolean isCut;
 
-    Relay(int serverPort) throws IOException {
+    public Relay(int serverPort) throws IOException {
         this.serverPort = serverPort;
         Future<?> unused = threads.submit(() -> {
             while (true) {
@@ -62,12 +62,16 @@ final class Relay implements AutoCloseable {
         });
     }
 
+    public int port() {
+        return serverSocket.getLocalPort();
+    }
+
     MqClient client() {
         return builder().build();
     }
 
     MqClient.Builder builder() {
-        return MqClient.forAddress("127.0.0.1", serverSocket.getLocalPort());
+        return MqClient.forAddress("127.0.0.1", port());
     }
 
     /** Drops all responses until the next {@link #cut}. */
@@ -76,7 +80,7 @@ final class Relay implements AutoCloseable {
     }
 
     /** Closes all connections, and rejects new ones until {@link #resume} is called. */
-    synchronized void cut() throws IOException {
+    public synchronized void cut() throws IOException {
         isCut = true;
         for (Socket socket : sockets) {
             socket.close();
@@ -84,7 +88,7 @@ final class Relay implements AutoCloseable {
         dropsResponses = false;
     }
 
-    synchronized void resume() {
+    public synchronized void resume() {
         isCut = false;
     }
 

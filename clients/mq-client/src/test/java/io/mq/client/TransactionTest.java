@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -61,6 +62,33 @@ class TransactionTest extends WithRealBroker {
         assertThat(transaction.resolve()).isFalse();
         assertThat(stored(OUT)).isZero();
         assertThat(remaining(receiver)).containsExactly("a#2", "b#1");
+    }
+
+    @Test
+    @Tag("slow")
+    void commitAfterAnOutageTakesOverAPrefetchedRedeliveryUnlessItWasProcessedAgain() throws Exception {
+        publish("a", "b");
+        try (Relay relay = new Relay(broker.port());
+                MqClient other = relay.client()) {
+            QueueReceiver receiver = other.receiver(receiving().build());
+            Transaction first = other.transaction();
+            Transaction second = other.transaction();
+            first.ack(next(receiver));
+            second.ack(next(receiver));
+            relay.cut();
+            eventually(() -> assertThat(List.of(explain(0).state(), explain(1).state()))
+                    .containsOnly(DeliveryState.READY));
+            relay.resume();
+            first.ack(next(receiver));
+            CompletableFuture<Void> prefetched = new CompletableFuture<>();
+            receiver.onAvailable(Runnable::run, () -> prefetched.complete(null));
+            prefetched.get();
+
+            second.commit();
+            assertFails("LEASE_LOST", first::commit);
+
+            assertThat(remaining(receiver)).containsExactly("a#3");
+        }
     }
 
     @Test

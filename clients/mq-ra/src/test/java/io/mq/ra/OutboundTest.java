@@ -68,6 +68,25 @@ class OutboundTest extends WithAdapter {
     }
 
     @Test
+    void workDoesNotEscapeABranchThatAnotherThreadHasEnded() throws Exception {
+        send(ORDERS, "a");
+        JMSContext context = factory.createContext();
+        LocalTransaction transaction = opened.get(0).getLocalTransaction();
+        transaction.begin();
+        FutureTask<Void> timeout = new FutureTask<>(() -> {
+            transaction.rollback();
+            return null;
+        });
+        new Thread(timeout).start();
+        timeout.get();
+
+        assertThatThrownBy(context.createConsumer(ORDERS)::receive).hasMessageContaining("another thread");
+        assertThatThrownBy(() -> context.createProducer().send(ORDERS, "b")).hasMessageContaining("another thread");
+        assertThatThrownBy(opened.get(0)::cleanup).isInstanceOf(ResourceException.class);
+        assertThat(nextOrder()).isEqualTo("a#1");
+    }
+
+    @Test
     void failedBranchEndsQuietlyButCannotCommit() throws Exception {
         factory.createContext();
         factory.createContext();

@@ -179,6 +179,10 @@ final class StatusCollector implements MultiCollector {
                 "Prepared transactions rolled back through this node.",
                 monitor.rolledBack()));
         all.add(counter("mq_transactions_failed", "Requests to commit or prepare that failed.", monitor.failed()));
+        all.add(counter(
+                "mq_transactions_dropped_replies",
+                "Messages whose temporary destination was deleted before the commit.",
+                monitor.droppedReplies()));
         all.add(gauge("mq_transactions_prepared", "Transactions that await their decision.", unfinished.prepared()));
         all.add(gauge("mq_transactions_in_doubt", "Transactions prepared for a minute or more.", unfinished.inDoubt()));
         all.add(gauge(

@@ -9,7 +9,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
-import jakarta.jms.TemporaryQueue;
+import jakarta.jms.Topic;
 import jakarta.jms.TransactionInProgressException;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
@@ -72,10 +72,10 @@ class JmsTransactionsIT extends WithJms {
     @Test
     void aRefusedCommitRollsBackAndLeavesTheSessionUsable() throws Exception {
         Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
-        TemporaryQueue gone = session.createTemporaryQueue();
+        Topic gone = session.createTopic(name + "-gone");
         send(transacted, queue, "a");
         send(transacted, gone, "a");
-        gone.delete();
+        client().admin().deleteTopic(name + "-gone").join();
 
         assertThatThrownBy(transacted::commit).isInstanceOf(TransactionRolledBackException.class);
         send(transacted, queue, "b");

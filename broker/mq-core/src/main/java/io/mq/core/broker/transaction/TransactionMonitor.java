@@ -3,6 +3,10 @@ package io.mq.core.broker.transaction;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.transaction.TransactionStatus;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
 import io.mq.core.state.transaction.TransactionRow;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -41,6 +45,7 @@ public final class TransactionMonitor {
     private final LongAdder committed = new LongAdder();
     private final LongAdder rolledBack = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private final LongAdder droppedReplies = new LongAdder();
     private volatile Unfinished unfinished = new Unfinished(0, 0, 0, Duration.ZERO, Optional.empty());
 
     /** By shard number, a time before which the local replica has applied every decision. */
@@ -62,8 +67,27 @@ public final class TransactionMonitor {
         }
     }
 
-    void countFailure() {
+    void countFailure(TransactionRequest request, Throwable failure) {
         failed.increment();
+        if (Failures.cause(failure) instanceof BrokerException refusal && refusal.reason() == Reason.TOPIC_NOT_FOUND) {
+            String topic = refusal.metadata().get("topic");
+            request.publishes().stream()
+                    .filter(publish -> publish.topic().equals(topic) && Claim.isTemporaryName(topic))
+                    .forEach(publish -> droppedReplies.add(publish.count()));
+        }
+    }
+
+    /** Every replica drops a prepared reply, but only the leader counts it. */
+    void countDroppedReplies(Shard shard) {
+        long dropped = shard.state().transactions().takeDroppedReplies();
+        if (shard.leadership().isLeading()) {
+            droppedReplies.add(dropped);
+        }
+    }
+
+    /** Returns the number of messages that were not stored because their temporary destination had been deleted. */
+    public long droppedReplies() {
+        return droppedReplies.sum();
     }
 
     public long committed() {

@@ -108,6 +108,7 @@ public final class TransactionOperations {
     public void step() {
         TransactionMonitor.Measurement measurement = monitor.startMeasurement();
         for (Shard shard : shards.all()) {
+            monitor.countDroppedReplies(shard);
             for (TransactionRow row : shard.state().transactions().all()) {
                 recovery.review(shard, row);
                 measurement.add(shard, row);
@@ -140,7 +141,7 @@ public final class TransactionOperations {
                 : CompletableFuture.completedFuture(null);
         return caughtUp.thenCompose(done -> planAndSubmit(attempt, request)).whenComplete((receipt, failure) -> {
             if (failure != null) {
-                monitor.countFailure();
+                monitor.countFailure(request, failure);
             }
         });
     }

@@ -19,6 +19,7 @@ import io.mq.core.command.transaction.TransactionParts.OffsetPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.SideLogKind;
@@ -71,7 +72,10 @@ public final class TransactionPlanner {
 
     /** Returns whether the request names something that the client may just have created through another node. */
     boolean needsCatchUp(TransactionRequest request) {
-        return shards.count() > 1 && !isKnown(request);
+        // A client drops a reply whose destination is reported missing, so even a leader must confirm that report.
+        boolean mustConfirm = shards.count() > 1
+                || request.publishes().stream().anyMatch(each -> Claim.isTemporaryName(each.topic()));
+        return mustConfirm && !isKnown(request);
     }
 
     private boolean isKnown(TransactionRequest request) {

@@ -9,6 +9,7 @@ import io.mq.core.command.transaction.TransactionParts.OffsetPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.Totals;
+import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -68,6 +69,9 @@ public final class Transactions implements StatePart {
 
     /** The rows added since the last checkpoint. Most end before the next one, and never reach the database. */
     private final Set<String> unsaved = new HashSet<>();
+
+    /** For metrics only; not part of the stored state. */
+    private final AtomicLong droppedReplies = new AtomicLong();
 
     private record Size(long bytes, String id) {
         Size(TransactionRow row) {
@@ -204,8 +208,19 @@ public final class Transactions implements StatePart {
                 parts.withoutConsumption((name, partition) -> name.equals(group) && isAffected.test(partition)));
     }
 
+    /** Returns how many prepared messages have lost their temporary destination since the last call. */
+    public long takeDroppedReplies() {
+        return droppedReplies.getAndSet(0);
+    }
+
     @Override
     public void removeTopic(Topic topic) {
+        if (Claim.isTemporaryName(topic.name())) {
+            all().stream()
+                    .flatMap(row -> row.parts().batches().stream())
+                    .filter(part -> part.log().topicId() == topic.id())
+                    .forEach(part -> droppedReplies.addAndGet(part.batch().count()));
+        }
         dropParts(parts -> parts.withoutPartitions(partition -> partition.topicId() == topic.id()));
     }
 

@@ -2,6 +2,7 @@ package io.mq.core.broker.transaction;
 
 import static io.mq.core.broker.transaction.SimulatedShards.CLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.batch.Record;
 import io.mq.batch.Seeds;
@@ -15,12 +16,14 @@ import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.transaction.DecideCommand;
 import io.mq.core.command.transaction.PrepareCommand;
 import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
 import io.mq.core.message.Due;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
@@ -65,6 +68,38 @@ class CommitProtocolTest {
                 assertThat(receipt.join().stored())
                         .containsExactly(new TransactionReceipt.Stored(0, partition, 0, Optional.empty()));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void branchCommitsWithoutAReplyThatADeletionHasOvertaken(boolean isReplyFirst) throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            cluster.create("out", 3);
+            Topic replies = cluster.create(Claim.temporaryName(1), 1);
+            TransactionOperations node = cluster.startNode().transactions;
+            TransactionRequest rest = toPartitions(1, 0, 1, 2);
+            List<Publish> publishes = new ArrayList<>(rest.publishes());
+            List<Record> reply = List.of(ShardDataFixture.record("reply"));
+            publishes.add(
+                    isReplyFirst ? 0 : 3,
+                    new Publish(replies.name(), OptionalInt.empty(), reply, Optional.empty(), Due.NOW));
+            var whole = new TransactionRequest(Optional.empty(), publishes, List.of(), List.of());
+            cluster.await(node.prepare(USER, "early", whole));
+            var overtaken = node.prepare(USER, "late", whole);
+            IntStream.range(0, 3).forEach(shard -> cluster.apply(shard, new DeleteTopicCommand(replies.id())));
+
+            assertThatThrownBy(() -> cluster.await(overtaken)).hasMessageContaining("was deleted");
+            assertThatThrownBy(() -> cluster.await(node.prepare(USER, "late", whole)))
+                    .hasMessageContaining(replies.name());
+            cluster.await(node.prepare(USER, "late", rest));
+            for (String xid : List.of("early", "late")) {
+                cluster.await(node.prepared().decide(xid, true, false, owner -> {}));
+            }
+            node.step();
+
+            assertThat(cluster.payloads("out")).hasSize(6);
+            assertThat(node.monitor().droppedReplies()).isEqualTo(2);
         }
     }
 

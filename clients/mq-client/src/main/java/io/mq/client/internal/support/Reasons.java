@@ -45,5 +45,8 @@ public final class Reasons {
     /** The transaction is prepared, so it cannot be forgotten. */
     public static final String TRANSACTION_UNDECIDED = "TRANSACTION_UNDECIDED";
 
+    /** The topic does not exist, or was deleted during the call. */
+    public static final String TOPIC_NOT_FOUND = "TOPIC_NOT_FOUND";
+
     private Reasons() {}
 }

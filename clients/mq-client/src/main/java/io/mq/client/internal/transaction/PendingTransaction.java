@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +41,8 @@ public final class PendingTransaction {
     private final Transactions shared;
     private final TransactionBuffer buffer;
     private final Map<Consumer, TransactedOffsets> offsets = new HashMap<>();
+    private final CompletableFuture<Void> success = new CompletableFuture<>();
+    private volatile boolean dropsReplies;
     private ClientLoop.Timer timer = () -> {};
     private State state = State.OPEN;
     private MqException failure;
@@ -87,6 +90,18 @@ public final class PendingTransaction {
         }
         requireOpen();
         buffer.ack(lease);
+    }
+
+    public synchronized boolean tryReplaceLease(Lease lease) {
+        return state == State.OPEN && buffer.tryReplaceLease(lease);
+    }
+
+    public void dropUndeliverableReplies() {
+        dropsReplies = true;
+    }
+
+    public void whenTransacted(Runnable action) {
+        var unused = success.thenRun(action);
     }
 
     public synchronized void addOffsets(
@@ -137,16 +152,35 @@ public final class PendingTransaction {
         TransactRequest.Builder request = startSubmitting();
         try {
             offsets.values().forEach(ofConsumer -> request.addAllOffsets(ofConsumer.startCommit()));
-            boolean hasWork = request.getPublishesCount() + request.getAcksCount() + request.getOffsetsCount() > 0;
-            if (hasWork) {
-                shared.tracing.transaction(operation, () -> call.accept(request));
+            if (hasWork(request)) {
+                shared.tracing.transaction(operation, () -> callUntilAccepted(request, call));
             }
             transacted();
-            return hasWork;
+            success.complete(null);
+            return hasWork(request);
         } catch (MqException e) {
             failIf(State.SUBMITTING, e);
             rewindConsumers();
             throw e;
+        }
+    }
+
+    private static boolean hasWork(TransactRequest.Builder request) {
+        return request.getPublishesCount() + request.getAcksCount() + request.getOffsetsCount() > 0;
+    }
+
+    private void callUntilAccepted(
+            TransactRequest.Builder request, java.util.function.Consumer<TransactRequest.Builder> call) {
+        UndeliverableReplies replies = new UndeliverableReplies(request);
+        while (hasWork(request)) {
+            try {
+                call.accept(request);
+                return;
+            } catch (MqException e) {
+                if (!dropsReplies || !replies.tryRecoverFrom(e)) {
+                    throw e;
+                }
+            }
         }
     }
 

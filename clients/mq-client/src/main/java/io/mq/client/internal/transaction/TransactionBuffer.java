@@ -86,6 +86,10 @@ final class TransactionBuffer {
         ackEntries += isNew ? 1 : 0;
     }
 
+    boolean tryReplaceLease(Lease lease) {
+        return acks.tryReplace(lease);
+    }
+
     private void reserve(long more) {
         if (bytes + more > bytesMax) {
             throw Errors.transactionTooLarge(
@@ -102,6 +106,7 @@ final class TransactionBuffer {
     }
 
     TransactRequest.Builder toRequest() {
+        acks.takeOverPrefetched();
         TransactRequest.Builder request = TransactRequest.newBuilder().addAllAcks(acks.toProto());
         publishes.values().forEach(request::addPublishes);
         return request;

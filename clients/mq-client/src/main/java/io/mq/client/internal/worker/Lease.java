@@ -85,6 +85,9 @@ public final class Lease {
     /** Written by the thread that runs the transaction. */
     volatile Enlistment enlistment = Enlistment.NONE;
 
+    /** A newer lease of the same message that arrived while this one was in an open transaction, or null. */
+    volatile Lease redelivery;
+
     /** Why the application could not process the message, or null. Written by the application's thread. */
     private volatile String failureReason;
 

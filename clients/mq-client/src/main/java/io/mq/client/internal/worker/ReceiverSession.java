@@ -272,6 +272,7 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
+        TransactedAcks.linkRedeliveries(leases, arrived);
         boolean hasBecomeReady = false;
         if (isRewinding) {
             leases.dropAllUnstarted();

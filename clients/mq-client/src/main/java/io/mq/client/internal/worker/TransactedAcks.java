@@ -4,6 +4,7 @@ import io.mq.client.internal.worker.Lease.Enlistment;
 import io.mq.proto.TransactionAcks;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,13 @@ import java.util.function.BiConsumer;
 public final class TransactedAcks {
 
     private final Map<WorkerSession, List<Lease>> bySession = new LinkedHashMap<>();
+    private final Map<GroupMessage, Lease> byMessage = new HashMap<>();
+
+    private record GroupMessage(String group, String messageId) {
+        GroupMessage(Lease lease) {
+            this(lease.session.group(), lease.message.messageId());
+        }
+    }
 
     /** Returns whether the lease would start a new entry in the request. */
     public boolean needsEntry(Lease lease) {
@@ -34,6 +42,50 @@ public final class TransactedAcks {
         }
         lease.enlistment = Enlistment.OPEN;
         bySession.computeIfAbsent(lease.session, session -> new ArrayList<>()).add(lease);
+        byMessage.put(new GroupMessage(lease), lease);
+    }
+
+    /** Replaces an earlier lease of the same message, and returns false if there is none. */
+    public boolean tryReplace(Lease lease) {
+        Lease lost = byMessage.get(new GroupMessage(lease));
+        if (lost == null) {
+            return false;
+        }
+        add(lease);
+        bySession.get(lost.session).remove(lost);
+        bySession.remove(lost.session, List.of());
+        // The server has ended the lost lease, so its session only has to forget it.
+        lost.enlistment = Enlistment.TRANSACTED;
+        lost.session.onTransacted(List.of(lost));
+        return true;
+    }
+
+    /** Replaces the lost leases whose messages have arrived again, but have not been polled. */
+    public void takeOverPrefetched() {
+        for (Lease lease : List.copyOf(byMessage.values())) {
+            Lease redelivery = lease.redelivery;
+            if (redelivery != null && redelivery.tryStart(System.nanoTime())) {
+                tryReplace(redelivery);
+            }
+        }
+    }
+
+    /** Sets {@link Lease#redelivery} for a receiver's leases in open transactions. Runs on the event loop. */
+    static void linkRedeliveries(HeldLeases held, List<Lease> arrived) {
+        Map<String, Lease> redeliveries = new HashMap<>();
+        for (Lease lease : arrived) {
+            if (lease.message.attempt() > 1) {
+                redeliveries.put(lease.message.messageId(), lease);
+            }
+        }
+        if (redeliveries.isEmpty()) {
+            return;
+        }
+        for (Lease lease : held.unsettled()) {
+            if (lease.enlistment == Enlistment.OPEN) {
+                lease.redelivery = redeliveries.getOrDefault(lease.message.messageId(), lease.redelivery);
+            }
+        }
     }
 
     public List<TransactionAcks> toProto() {
@@ -52,6 +104,7 @@ public final class TransactedAcks {
 
     /** Ends the leases after a commit or prepare. The sessions are kept, because a prepare may still be rolled back. */
     public void transacted() {
+        byMessage.clear();
         bySession.replaceAll((session, leases) -> {
             leases.forEach(lease -> lease.enlistment = Enlistment.TRANSACTED);
             session.onTransacted(leases);
@@ -75,5 +128,6 @@ public final class TransactedAcks {
             redeliver.accept(session, leases);
         });
         bySession.clear();
+        byMessage.clear();
     }
 }

@@ -1,8 +1,10 @@
 package io.mq.jms.internal.consumer;
 
 import io.mq.client.LeasedMessage;
+import io.mq.client.MqException;
 import io.mq.client.QueueReceiver;
 import io.mq.client.Transaction;
+import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -19,14 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /** Applies a session's transaction or acknowledgement mode to the messages that it delivers. Thread-safe. */
 public final class Acknowledgements {
     private static final Logger LOG = System.getLogger(Acknowledgements.class.getName());
 
     private final int mode;
-    private final Supplier<Optional<Transaction>> transaction;
+    private final CurrentTransaction transaction;
     private final Duration timeout;
     private Map<QueueReceiver, List<LeasedMessage>> unacknowledged = new HashMap<>();
     private volatile CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
@@ -37,7 +38,7 @@ public final class Acknowledgements {
     private volatile boolean isClosed;
 
     /** The mode applies while there is no transaction. */
-    public Acknowledgements(int mode, Supplier<Optional<Transaction>> transaction, Duration timeout) {
+    public Acknowledgements(int mode, CurrentTransaction transaction, Duration timeout) {
         this.mode = mode;
         this.transaction = transaction;
         this.timeout = timeout;
@@ -55,6 +56,22 @@ public final class Acknowledgements {
      */
     CompletableFuture<?> previous() {
         return previous;
+    }
+
+    /** See {@link CurrentTransaction#pin}. */
+    Runnable pinTransaction() {
+        return transaction.pin();
+    }
+
+    /** Returns true if the current transaction has already received the message, and has taken over its new lease. */
+    boolean tryReplaceLease(LeasedMessage message) {
+        try {
+            Optional<Transaction> current = transaction.get();
+            return current.isPresent() && current.get().tryReplaceLease(message);
+        } catch (IllegalStateException | MqException ended) {
+            // The delivery reports this failure, and returns the message.
+            return false;
+        }
     }
 
     /** Records a message before the application sees it. */

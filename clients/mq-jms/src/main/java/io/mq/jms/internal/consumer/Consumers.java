@@ -11,6 +11,7 @@ import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /** The consumers of one session, and the thread that calls their listeners one at a time. Thread-safe. */
@@ -21,6 +22,9 @@ public final class Consumers {
     final ConnectionScope scope;
     final Acknowledgements acknowledgements;
     final DeliveryMonitor monitor = new DeliveryMonitor();
+
+    /** Counts the calls of {@link #resumeListeners}. */
+    final AtomicLong resumptions = new AtomicLong();
 
     /** The consumers that are open or have unsettled messages. */
     private final List<MqConsumer> consumers = new CopyOnWriteArrayList<>();
@@ -58,8 +62,9 @@ public final class Consumers {
         monitor.signal();
     }
 
-    /** Lets listeners continue that have paused because their transaction was full. */
+    /** Lets listeners continue that have paused because their transaction was full or had ended. */
     public void resumeListeners() {
+        resumptions.incrementAndGet();
         monitor.signal();
     }
 

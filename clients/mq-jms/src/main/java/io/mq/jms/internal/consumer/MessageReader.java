@@ -4,7 +4,6 @@ import io.mq.client.LeasedMessage;
 import io.mq.client.MessagePlace;
 import io.mq.client.SettleException;
 import io.mq.jms.internal.destination.Source;
-import io.mq.jms.internal.message.Acknowledger;
 import io.mq.jms.internal.message.MessageDecoder;
 import io.mq.jms.internal.message.MqMessage;
 import java.util.LinkedHashSet;
@@ -14,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Takes a consumer's messages from its receiver, decodes them, and skips those that have expired. */
+/** Takes a consumer's messages from its receiver, decodes them, and skips expired and repeated ones. */
 final class MessageReader {
     /** A message with its lease. */
     record Delivery(LeasedMessage leased, MqMessage message) {}
@@ -24,17 +23,17 @@ final class MessageReader {
 
     private final Source source;
     private final MessageDecoder decoder;
-    private final Acknowledger acknowledger;
+    private final Acknowledgements acknowledgements;
 
     /** The messages that were returned as expired, oldest first. */
     private final Set<MessagePlace> returned = new LinkedHashSet<>();
 
     private final AtomicReference<LeasedMessage> putBack = new AtomicReference<>();
 
-    MessageReader(Source source, MessageDecoder decoder, Acknowledger acknowledger) {
+    MessageReader(Source source, MessageDecoder decoder, Acknowledgements acknowledgements) {
         this.source = source;
         this.decoder = decoder;
-        this.acknowledger = acknowledger;
+        this.acknowledgements = acknowledgements;
     }
 
     /** Returns the next message, or null if {@code poll} gives none. */
@@ -45,10 +44,13 @@ final class MessageReader {
             if (leased == null) {
                 return null;
             }
+            if (acknowledgements.tryReplaceLease(leased)) {
+                continue;
+            }
             MqMessage message = decoder.decode(leased, source.destination());
             long expiration = message.getJMSExpiration();
             if (expiration == 0 || expiration > System.currentTimeMillis() || !tryReturnExpired(leased)) {
-                message.setAcknowledger(acknowledger);
+                message.setAcknowledger(acknowledgements::acknowledge);
                 return new Delivery(leased, message);
             }
         }

@@ -45,6 +45,9 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
 
     private volatile boolean isClosed;
 
+    /** The session's resumption count when a transaction last refused a message. Confined to the listener thread. */
+    private long pausedAt = -1;
+
     private interface Handover<T> {
         T apply(Delivery delivery) throws JMSException;
     }
@@ -56,7 +59,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
         this.noLocal = noLocal;
         monitor = session.monitor;
         acknowledgements = session.acknowledgements;
-        reader = new MessageReader(source, session.scope.decoder(), acknowledgements::acknowledge);
+        reader = new MessageReader(source, session.scope.decoder(), acknowledgements);
     }
 
     @Override
@@ -76,15 +79,20 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
 
     @Override
     public <T> T receiveBody(Class<T> type, long timeoutMillis) throws JMSException {
-        if (!JmsErrors.call(acknowledgements::isAutomatic)) {
-            Message message = receive(timeoutMillis);
-            return message == null ? null : bodyOf(message, type);
+        Runnable unpin = acknowledgements.pinTransaction();
+        try {
+            if (!JmsErrors.call(acknowledgements::isAutomatic)) {
+                Message message = receive(timeoutMillis);
+                return message == null ? null : bodyOf(message, type);
+            }
+            return handOver(timeoutMillis, delivery -> {
+                T body = bodyOf(delivery.message(), type);
+                consume(delivery);
+                return body;
+            });
+        } finally {
+            unpin.run();
         }
-        return handOver(timeoutMillis, delivery -> {
-            T body = bodyOf(delivery.message(), type);
-            consume(delivery);
-            return body;
-        });
     }
 
     private static <T> T bodyOf(Message message, Class<T> type) throws JMSException {
@@ -155,6 +163,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             throw new IllegalStateException("the consumer has a MessageListener; remove it before calling receive");
         }
         Delivery delivery = null;
+        Runnable unpin = acknowledgements.pinTransaction();
         monitor.enterReceive(this);
         try {
             delivery = awaitDelivery(timeoutMillis);
@@ -168,6 +177,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             }
             throw JmsErrors.of(e);
         } finally {
+            unpin.run();
             monitor.exitReceive(this);
         }
     }
@@ -203,10 +213,12 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
     /** Passes one message to the listener, and returns false if there is none. Runs on the listener thread. */
     boolean tryDispatch() {
         MessageListener current = listener;
-        if (current == null || !monitor.tryEnterListener(this)) {
+        long resumptions = session.resumptions.get();
+        if (current == null || pausedAt == resumptions || !monitor.tryEnterListener(this)) {
             return false;
         }
         Delivery delivery = null;
+        Runnable unpin = acknowledgements.pinTransaction();
         try {
             delivery = reader.next(source.receiver()::pollBuffered);
             if (delivery != null) {
@@ -218,10 +230,12 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             // Without a message, the receiver has stopped, which its source has reported.
             if (delivery != null) {
                 returnToBroker(delivery);
+                pausedAt = resumptions;
                 session.scope.report(e);
             }
             return false;
         } finally {
+            unpin.run();
             monitor.exitListener();
         }
     }

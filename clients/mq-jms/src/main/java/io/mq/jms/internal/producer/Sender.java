@@ -3,6 +3,7 @@ package io.mq.jms.internal.producer;
 import io.mq.batch.Record;
 import io.mq.client.Transaction;
 import io.mq.jms.MqDestination;
+import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.client.Publisher;
 import io.mq.jms.internal.destination.ConnectionScope;
@@ -19,23 +20,32 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Sends the messages of one session's producers. */
 public final class Sender {
     private final ConnectionScope scope;
-    private final Supplier<Optional<Transaction>> transaction;
+    private final CurrentTransaction transaction;
     private final Completions completions = new Completions();
     private volatile boolean isClosed;
 
     /** Creates a sender that adds each message to the session's current transaction, if there is one. */
-    public Sender(ConnectionScope scope, Supplier<Optional<Transaction>> transaction) {
+    public Sender(ConnectionScope scope, CurrentTransaction transaction) {
         this.scope = scope;
         this.transaction = transaction;
     }
 
     /** Sends a message, and waits until it is stored if the listener is null. */
     void send(Destination to, Message message, SendOptions options, CompletionListener listener) throws JMSException {
+        Runnable unpin = transaction.pin();
+        try {
+            sendPinned(to, message, options, listener);
+        } finally {
+            unpin.run();
+        }
+    }
+
+    private void sendPinned(Destination to, Message message, SendOptions options, CompletionListener listener)
+            throws JMSException {
         MqDestination destination = MqDestination.from(to);
         if (message == null) {
             throw new MessageFormatException("the message is null; create one with the session");
@@ -65,6 +75,7 @@ public final class Sender {
         return JmsErrors.call(() -> {
             Optional<Transaction> current = transaction.get();
             if (current.isPresent()) {
+                current.get().dropUndeliverableReplies();
                 add.accept(current.get());
                 return CompletableFuture.completedFuture(null);
             }

@@ -3,6 +3,7 @@ package io.mq.jms.internal.session;
 import io.mq.client.MqException;
 import io.mq.client.Transaction;
 import io.mq.jms.MqDestination;
+import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.consumer.Acknowledgements;
 import io.mq.jms.internal.consumer.Consumers;
@@ -44,9 +45,20 @@ public class MqSession extends SessionFactories implements ProviderSession {
         super(scope, domain);
         this.mode = mode;
         this.onClose = onClose;
-        sender = new Sender(scope, this::transaction);
+        CurrentTransaction current = new CurrentTransaction() {
+            @Override
+            public Optional<Transaction> get() {
+                return transaction();
+            }
+
+            @Override
+            public Runnable pin() {
+                return pinTransaction();
+            }
+        };
+        sender = new Sender(scope, current);
         acknowledgements =
-                new Acknowledgements(mode, this::transaction, scope.options().retryTimeout());
+                new Acknowledgements(mode, current, scope.options().retryTimeout());
         consumers = new Consumers(scope, acknowledgements);
     }
 
@@ -61,6 +73,11 @@ public class MqSession extends SessionFactories implements ProviderSession {
             }
             return Optional.of(local);
         }
+    }
+
+    /** A local transaction needs no pin, because the next one begins as soon as it ends. */
+    Runnable pinTransaction() {
+        return () -> {};
     }
 
     /** Fails after a concurrent close, so that a commit never reports success for work that was rolled back. */

@@ -15,21 +15,27 @@ import javax.transaction.xa.XAResource;
 
 /** A session whose work belongs to the current XA branch. Without a branch, it acknowledges automatically. */
 public final class MqXaSession extends MqSession implements XAQueueSession, XATopicSession {
+    private final BranchGuard guard = new BranchGuard(consumers()::resumeListeners);
     private final SessionXaResource resource;
 
     public MqXaSession(ConnectionScope scope, Domain domain, Consumer<MqSession> onClose) {
         super(scope, domain, AUTO_ACKNOWLEDGE, onClose);
-        resource = new SessionXaResource(scope.shared(), scope.options());
+        resource = new SessionXaResource(scope.shared(), scope.options(), guard);
     }
 
     @Override
     Optional<Transaction> transaction() {
-        return resource.transaction();
+        return guard.get();
+    }
+
+    @Override
+    Runnable pinTransaction() {
+        return guard.pin();
     }
 
     @Override
     public boolean isReusable() {
-        return super.isReusable() && !resource.hasTimedOut();
+        return super.isReusable() && !guard.isFenced();
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.mq.jms.internal.session;
 
 import io.mq.client.MqXaResource;
-import io.mq.client.Transaction;
 import io.mq.jms.internal.client.Options;
 import io.mq.jms.internal.client.SharedClient;
 import jakarta.jms.JMSException;
 import java.util.HexFormat;
-import java.util.Optional;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -19,60 +17,36 @@ final class SessionXaResource implements XAResource {
     private final SharedClient shared;
     private final Options options;
     private final MqXaResource resource;
-
-    /** The active or suspended association, or null. */
-    private volatile Association association;
-
-    /** The thread whose branch another thread has rolled back, until the next branch starts. Otherwise null. */
-    private volatile Thread timedOut;
-
-    private record Association(String branch, Thread thread) {}
+    private final BranchGuard guard;
 
     private interface Call<T> {
         T apply(XAResource resource) throws XAException;
     }
 
-    SessionXaResource(SharedClient shared, Options options) {
+    SessionXaResource(SharedClient shared, Options options, BranchGuard guard) {
         this.shared = shared;
         this.options = options;
+        this.guard = guard;
         resource = shared.client().xaResource();
-    }
-
-    /**
-     * Returns the current branch. After a timeout, Narayana ends the branch from its own thread while the application
-     * still runs. The application's further work must then fail, instead of taking effect outside the transaction.
-     */
-    Optional<Transaction> transaction() {
-        Optional<Transaction> current = resource.transaction();
-        if (timedOut == Thread.currentThread()) {
-            throw new IllegalStateException(
-                    "the transaction manager has rolled back the transaction, probably after a timeout; begin a new one, or create a new session");
-        }
-        return current;
-    }
-
-    boolean hasTimedOut() {
-        return timedOut != null;
     }
 
     @Override
     public void start(Xid xid, int flags) throws XAException {
-        resource.start(xid, flags);
-        association = new Association(key(xid), Thread.currentThread());
-        timedOut = null;
+        synchronized (resource) {
+            resource.start(xid, flags);
+            guard.started(key(xid), resource.transaction().orElseThrow());
+        }
         shared.retainFor(key(xid));
     }
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
-        Association latest = association;
-        if (flags != TMSUSPEND && xid != null && latest != null && latest.branch.equals(key(xid))) {
-            association = null;
-            if (flags == TMFAIL && latest.thread != Thread.currentThread()) {
-                timedOut = latest.thread;
+        synchronized (resource) {
+            if (xid != null && (flags == TMSUCCESS || flags == TMFAIL || flags == TMSUSPEND)) {
+                guard.ending(key(xid), flags);
             }
+            resource.end(xid, flags);
         }
-        resource.end(xid, flags);
     }
 
     @Override
