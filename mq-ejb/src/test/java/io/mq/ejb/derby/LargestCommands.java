@@ -37,6 +37,7 @@ import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
@@ -262,6 +263,7 @@ final class LargestCommands {
                         2, 0, DELETING.with(TopicSetting.DESTINATION, "queue://" + "€".repeat(249)), true),
                 new PutTopicCommand(spreadTopic(16, WITH_LIFETIME), true, true),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
+                new DeleteSettledCommand(PARTITION, Long.MAX_VALUE, List.of(new Skip("g".repeat(249), Long.MAX_VALUE))),
                 new TrimCommand(PARTITION, Long.MAX_VALUE, MILLIS),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),

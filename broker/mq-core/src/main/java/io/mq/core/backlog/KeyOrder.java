@@ -233,6 +233,10 @@ final class KeyOrder {
                         .orElseThrow();
     }
 
+    boolean hasKeys() {
+        return byKey.size() > 0;
+    }
+
     Optional<Slot> firstOf(long key) {
         return Optional.ofNullable(byKey.get(key)).map(chain -> chain.first);
     }

@@ -6,12 +6,14 @@ import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /**
  * Chooses the messages that one lease command names, for one member after another. No message is chosen twice. Valid
@@ -24,6 +26,7 @@ public final class MessageChooser {
     private final Map<Long, Slot> arrivals;
     private final Map<Long, Slot> firstArrivalByKey = new HashMap<>();
     private final Set<Slot> taken = new HashSet<>();
+    private final boolean hasKeys;
 
     /** For each member, the last message that it holds of each key with waiting messages. Null until needed. */
     private Map<Long, List<Slot>> lastHeldByMember;
@@ -38,8 +41,20 @@ public final class MessageChooser {
         LAST_ATTEMPT
     }
 
-    /** @param keys the digests of the chosen messages' keys */
-    public record Result(List<Choice> choices, Set<Long> keys, Stop stop) {}
+    /** @param keys the offset of the first chosen message, by key digest */
+    public record Result(List<Choice> choices, Map<Long, Long> keys, Stop stop) {}
+
+    /** A key digest, with the offset and the failed attempts of its ready message. */
+    public record ReadyKey(long key, long offset, int attempts) {}
+
+    /**
+     * The keys that a member may take.
+     *
+     * @param mayStart tests whether the member may take a ready message with a key
+     * @param isNew tests whether a key has no owner yet
+     * @param newKeysMax at least 1. The choice ends at the next new key, so that no later message overtakes it.
+     */
+    public record KeyAffinity(Predicate<ReadyKey> mayStart, Predicate<ReadyKey> isNew, int newKeysMax) {}
 
     /** @param arrivals temporary slots for the messages from offset {@code next} on, in offset order */
     MessageChooser(Slots slots, KeyOrder order, long next, Map<Long, Slot> arrivals) {
@@ -58,31 +73,51 @@ public final class MessageChooser {
                 slot.status = Status.READY;
             }
         }
+        this.hasKeys = order.hasKeys() || !lastByKey.isEmpty();
+    }
+
+    public boolean hasKeys() {
+        return hasKeys;
+    }
+
+    /** Counts the new keys among the first {@code messagesMax} ready matches that belong to no member. */
+    public int countNewKeys(RankedOffsets matches, Predicate<ReadyKey> isNew, int messagesMax) {
+        return (int) LongStream.iterate(
+                        nextReady(matches, 0, isNew),
+                        position -> position != RankedOffsets.NONE,
+                        position -> nextReady(matches, position + 1, isNew))
+                .limit(messagesMax)
+                .filter(position -> find(RankedOffsets.offsetOf(position)).key != Slot.NO_KEY)
+                .count();
     }
 
     /**
      * @param matches the messages that the member wants, in the order in which it wants them
-     * @param mayStartKey tests whether the member may take a ready message with this key
      * @param continuesHeldKeys whether the member takes the successors of messages that it already holds
      */
     public Result choose(
             LeaseDemand demand,
             RetryPolicy retries,
             RankedOffsets matches,
-            LongPredicate mayStartKey,
+            KeyAffinity affinity,
             boolean continuesHeldKeys) {
         LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
         List<Choice> choices = new ArrayList<>();
-        Set<Long> keys = new HashSet<>();
+        Map<Long, Long> keys = new LinkedHashMap<>();
         // Maps the position of each blocked message that the member could take to its predecessor's offset.
         NavigableMap<Long, Long> successors = new TreeMap<>();
         if (continuesHeldKeys) {
             lastHeldBy(demand.lease().memberId()).forEach(held -> addSuccessor(held, matches, successors));
         }
-        long ready = nextReady(matches, 0, mayStartKey);
+        int newKeys = 0;
+        long ready = nextReady(matches, 0, affinity.mayStart);
         while (ready != RankedOffsets.NONE || !successors.isEmpty()) {
             long position = successors.isEmpty() ? ready : Math.min(ready, successors.firstKey());
             Slot slot = find(RankedOffsets.offsetOf(position));
+            boolean startsNewKey = position == ready && slot.key != Slot.NO_KEY && affinity.isNew.test(readyKey(slot));
+            if (startsNewKey && ++newKeys > affinity.newKeysMax) {
+                return new Result(choices, keys, Stop.FULL);
+            }
             if (!limits.tryAdd(slot)) {
                 Stop isolation = slot.isAtLastRetry(retries) ? Stop.LAST_ATTEMPT : Stop.SUSPECT;
                 return new Result(choices, keys, choices.isEmpty() && demand.isNewBatch() ? isolation : Stop.FULL);
@@ -91,14 +126,18 @@ public final class MessageChooser {
             choices.add(
                     new Choice(slot.offset, position == ready ? Choice.NO_PREDECESSOR : successors.remove(position)));
             if (position == ready) {
-                ready = nextReady(matches, ready + 1, mayStartKey);
+                ready = nextReady(matches, ready + 1, affinity.mayStart);
             }
             if (slot.key != Slot.NO_KEY && demand.takesKeyRuns()) {
-                keys.add(slot.key);
+                keys.putIfAbsent(slot.key, slot.offset);
                 addSuccessor(slot, matches, successors);
             }
         }
         return new Result(choices, keys, choices.size() < demand.messagesMax() ? Stop.NO_MATCH : Stop.FULL);
+    }
+
+    private static ReadyKey readyKey(Slot slot) {
+        return new ReadyKey(slot.key, slot.offset, slot.attempts);
     }
 
     private Slot find(long offset) {
@@ -106,14 +145,14 @@ public final class MessageChooser {
     }
 
     /** Advances through the matches and the ready messages alternately, so that it skips long runs of either. */
-    private long nextReady(RankedOffsets matches, long from, LongPredicate mayStartKey) {
+    private long nextReady(RankedOffsets matches, long from, Predicate<ReadyKey> mayStartKey) {
         long position = matches.ceiling(from);
         while (position != RankedOffsets.NONE) {
             long offset = RankedOffsets.offsetOf(position);
             Slot slot = find(offset);
             long step = 1;
             if (slot != null && slot.status == Status.READY) {
-                if (!taken.contains(slot) && (slot.key == Slot.NO_KEY || mayStartKey.test(slot.key))) {
+                if (!taken.contains(slot) && (slot.key == Slot.NO_KEY || mayStartKey.test(readyKey(slot)))) {
                     return position;
                 }
             } else if (offset < next && slot == null) {

@@ -479,6 +479,7 @@ final class BrokerAssembly {
                 encryption,
                 subscriptions,
                 queues,
+                scanner,
                 diskSpace,
                 metadata,
                 counters,

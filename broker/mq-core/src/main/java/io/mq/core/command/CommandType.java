@@ -91,7 +91,8 @@ public enum CommandType {
     PURGE_QUEUE(114, FeatureLevels.RELEASE_0_4, Proposer.LEADER),
     CREATE_TAGGED_TOPIC(115, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     ALTER_TAGGED_TOPIC(116, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    PUT_TAGGED_TOPIC(117, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
+    PUT_TAGGED_TOPIC(117, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    DELETE_FILTERED(120, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

@@ -5,6 +5,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.read.BatchRecords;
@@ -30,6 +31,7 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Finds the first message after a log group's committed offset that the group would receive. Consumers commit only what
  * they receive, so the filtered and expired messages before that one would otherwise count as lag forever.
+ * {@code delete_settled} deletes these messages, so a gap must never include a message that could not be examined.
  *
  * <p>Each node scans its own replica, so the result does not depend on the client, or on whether it is still connected.
  * The scanner follows all groups that have a filter, and other groups on {@linkplain #watch request}.
@@ -73,9 +75,11 @@ public final class LagScanner {
     /**
      * A range of offsets in which a group receives nothing.
      *
+     * @param ttlMillis the TTL of the topic during the scan
      * @param isClosed whether the group would receive the message at {@code toExclusive}
      */
-    private record Gap(Filter filter, long from, long toExclusive, boolean isClosed, long checkedNanos) {}
+    private record Gap(
+            Filter filter, long ttlMillis, long from, long toExclusive, boolean isClosed, long checkedNanos) {}
 
     /** @param executor its threads block on the disk and must not be interrupted */
     public LagScanner(StateView state, DeliveryContext context, Executor executor) {
@@ -100,19 +104,24 @@ public final class LagScanner {
 
     /** Scans a partition from {@code next} on even if the group has no filter, until the group moves on. */
     public void watch(String group, PartitionId partition, long next) {
-        if (gaps.putIfAbsent(new GroupOffset.Key(group, partition), emptyGap(group, next)) == null) {
+        if (gaps.putIfAbsent(new GroupOffset.Key(group, partition), emptyGap(group, partition, next)) == null) {
             hasPendingGaps = true;
         }
     }
 
-    private Gap emptyGap(String group, long offset) {
-        return new Gap(state.filter(group), offset, offset, false, 0);
+    private Gap emptyGap(String group, PartitionId partition, long offset) {
+        return new Gap(state.filter(group), ttlMillis(partition), offset, offset, false, 0);
+    }
+
+    private long ttlMillis(PartitionId partition) {
+        return state.topic(partition.topicId()).map(topic -> Expiry.of(topic, 0)).orElse(Expiry.NEVER);
     }
 
     private Optional<Gap> find(GroupOffset.Key key, long next) {
         return Optional.ofNullable(gaps.get(key))
+                .filter(gap -> gap.from <= next && next <= gap.toExclusive)
                 .filter(gap ->
-                        gap.from <= next && next <= gap.toExclusive && gap.filter.equals(state.filter(key.group())));
+                        gap.filter.equals(state.filter(key.group())) && gap.ttlMillis == ttlMillis(key.partition()));
     }
 
     /** Starts a step of limited duration unless one is running, and returns its completion. */
@@ -180,7 +189,7 @@ public final class LagScanner {
         }
         long next = Math.max(log.get().start(), committed.get().offset());
         Optional<Gap> known = find(key, next);
-        Gap gap = known.orElseGet(() -> emptyGap(key.group(), next));
+        Gap gap = known.orElseGet(() -> emptyGap(key.group(), key.partition(), next));
         // If retention has overtaken the group, the group itself has not moved, and may still be stalled.
         boolean hasMovedOn = known.isEmpty() && committed.get().offset() == next;
         if (hasMovedOn && gap.filter.isAll()) {
@@ -195,6 +204,10 @@ public final class LagScanner {
     }
 
     private Gap extend(Gap gap, Topic topic, PartitionId partition, SegmentLog log) {
+        if (gap.ttlMillis != Expiry.of(topic, 0)) {
+            // The TTL has just changed, so the next round starts over.
+            return gap;
+        }
         long offset = gap.toExclusive;
         if (log.tier().findEvicted(offset).isPresent()) {
             // Statistics do not justify a download. Without a filter, the group most likely receives the message.
@@ -223,7 +236,7 @@ public final class LagScanner {
     }
 
     private Gap endingAt(Gap gap, long offset, boolean isClosed) {
-        return new Gap(gap.filter, gap.from, offset, isClosed, context.nanoTime());
+        return new Gap(gap.filter, gap.ttlMillis, gap.from, offset, isClosed, context.nanoTime());
     }
 
     /** Returns the offset after the batch if the filter admits none of its messages. */

@@ -330,7 +330,7 @@ final class Dispatcher {
 
     private void leaseSelected(Offer offer, List<MemberCredit> withCredit, RetryPolicy retries) {
         LeasePlanner planner = planners.computeIfAbsent(
-                offer.queue, queue -> new LeasePlanner(context, queue, this::wake, () -> searchLater(queue)));
+                offer.queue, queue -> new LeasePlanner(context, queue, members, this::wake, () -> searchLater(queue)));
         offer.source.download = null;
         backlog(offer.queue)
                 .flatMap(backlog -> planner.propose(topic, backlog, offer.backlogSummary, withCredit, retries))

@@ -3,6 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.MessageChooser;
+import io.mq.core.backlog.MessageChooser.KeyAffinity;
 import io.mq.core.backlog.MessageChooser.Result;
 import io.mq.core.backlog.MessageChooser.Stop;
 import io.mq.core.command.queue.LeaseCommand;
@@ -18,8 +19,10 @@ import io.mq.core.queue.Member.MemberCredit;
 import io.mq.core.read.ReadResult;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 final class LeasePlanner {
     private final QueueContext context;
     private final QueueId queue;
+    private final Collection<Member> members;
     private final Runnable planAgain;
     private final Runnable searchAgain;
     private final Map<Selection, SelectionIndex> indexes = new HashMap<>();
@@ -47,12 +51,15 @@ final class LeasePlanner {
             List<MemberCredit> chosen, List<LeaseDemand> demands, CompletableFuture<List<List<Granted>>> result) {}
 
     /**
+     * @param members a live view of the dispatcher's members
      * @param planAgain requests another round, after other tasks have had their turn
      * @param searchAgain runs instead of {@code planAgain} if the round has used up its budget
      */
-    LeasePlanner(QueueContext context, QueueId queue, Runnable planAgain, Runnable searchAgain) {
+    LeasePlanner(
+            QueueContext context, QueueId queue, Collection<Member> members, Runnable planAgain, Runnable searchAgain) {
         this.context = context;
         this.queue = queue;
+        this.members = members;
         this.planAgain = planAgain;
         this.searchAgain = searchAgain;
     }
@@ -92,6 +99,9 @@ final class LeasePlanner {
 
         /** The number of members with credit for each selection, the longest waiting first. */
         private final Map<Selection, Integer> competitors = new LinkedHashMap<>();
+
+        /** How many new keys each member may take, for the selections whose members have new keys to divide. */
+        private final Map<Selection, Integer> keyShares = new HashMap<>();
 
         private SelectionScan scan;
         private int messagesLeft;
@@ -154,7 +164,7 @@ final class LeasePlanner {
             }
             miss = scan.findDownload().orElse(miss);
             wantsMore = false;
-            scan.lookahead.choose(chooser -> credits.forEach(credit -> serve(chooser, credit)));
+            scan.lookahead.choose(this::serveAll);
             dropDemandsThatNeedDownload();
             context.intake().setSearching(queue, wantsMore && unread > 0);
             hasSubmitted = !demands.isEmpty() || admission.to() > admission.from() || summary.isDue();
@@ -177,6 +187,48 @@ final class LeasePlanner {
             }
         }
 
+        private void serveAll(MessageChooser chooser) {
+            if (chooser.hasKeys()) {
+                divideNewKeys(chooser);
+            }
+            // Members that divide new keys swap places only with each other, so other selections keep their turns.
+            Map<Selection, Iterator<MemberCredit>> reordered = new HashMap<>();
+            for (MemberCredit credit : credits) {
+                Selection selection = credit.member().request.selection();
+                MemberCredit next = keyShares.containsKey(selection)
+                        ? reordered.computeIfAbsent(selection, this::inKeyTurn).next()
+                        : credit;
+                serve(chooser, next);
+            }
+        }
+
+        /**
+         * Members without credit count too, because they may be about to ask. Nothing is reserved for them: the next
+         * round divides the remaining keys again.
+         */
+        private void divideNewKeys(MessageChooser chooser) {
+            Map<Selection, Integer> memberCounts = new HashMap<>();
+            members.forEach(member -> memberCounts.merge(member.request.selection(), 1, Integer::sum));
+            for (Selection selection : competitors.keySet()) {
+                SelectionIndex index = indexes.get(selection);
+                int memberCount = memberCounts.get(selection);
+                int newKeys = selection.hasKeyAffinity() && memberCount > 1
+                        ? chooser.countNewKeys(index.matches, index.owners::isNew, QueueContext.MESSAGES_MAX)
+                        : 0;
+                if (newKeys > 0) {
+                    keyShares.put(selection, Math.max(1, newKeys / memberCount));
+                }
+            }
+        }
+
+        private Iterator<MemberCredit> inKeyTurn(Selection selection) {
+            KeyOwners owners = indexes.get(selection).owners;
+            return credits.stream()
+                    .filter(credit -> credit.member().request.selection().equals(selection))
+                    .sorted(Comparator.comparing(MemberCredit::member, owners.turnOrder()))
+                    .iterator();
+        }
+
         private void serve(MessageChooser chooser, MemberCredit credit) {
             Member member = credit.member();
             Selection selection = member.request.selection();
@@ -194,15 +246,18 @@ final class LeasePlanner {
             long waiting = unread + summary.ready() + summary.blocked();
             long fairShare = Math.max(1, -Math.floorDiv(-waiting, competitors.get(selection)));
             LeaseDemand demand = credit.demand((int) Math.min(fairShare, Math.min(credit.messages(), messagesLeft)));
-            Result result = chooser.choose(
-                    demand, retries, index.matches, key -> index.mayStartKey(member, key), selection.hasKeyAffinity());
+            KeyAffinity affinity =
+                    index.owners.affinityOf(member, keyShares.getOrDefault(selection, Integer.MAX_VALUE));
+            Result result = chooser.choose(demand, retries, index.matches, affinity, selection.hasKeyAffinity());
             boolean isIsolated = result.stop() == Stop.SUSPECT || result.stop() == Stop.LAST_ATTEMPT;
             wantsMore |= result.stop() == Stop.NO_MATCH && !isBehind;
             if (!result.choices().isEmpty()) {
                 chosen.add(credit);
                 demands.add(demand.of(result.choices()));
                 messagesLeft -= result.choices().size();
-                index.assignKeys(member, result.keys());
+                if (selection.hasKeyAffinity()) {
+                    index.owners.assign(member, result.keys());
+                }
             } else if (isIsolated && member.isExemptFromIsolation(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
                 serve(chooser, credit.holdingNothing());
             } else if (isIsolated || (!isBehind && hasSeenAll())) {

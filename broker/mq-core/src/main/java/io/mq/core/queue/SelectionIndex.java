@@ -10,9 +10,7 @@ import io.mq.core.filter.JmsFields;
 import io.mq.core.read.ReadResult;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,10 +32,6 @@ final class SelectionIndex {
     /** An index may grow to this size even when memory is short, so that its members make progress. */
     private static final int ASSURED_HEAP_BYTES = 5000;
 
-    /** The number of recently used keys that stay with their member when it holds none of their messages. */
-    private static final int OWNED_KEYS_MAX = 4096;
-
-    private static final int OWNED_KEY_HEAP_BYTES = 80;
     private static final int PRIORITY_BITS = 4;
     private static final int PRIORITY_MASK = (1 << PRIORITY_BITS) - 1;
 
@@ -45,6 +39,9 @@ final class SelectionIndex {
     private static final int SLICE = 2 * QueueContext.MESSAGES_MAX;
 
     final RankedOffsets matches = new RankedOffsets();
+
+    /** Stays empty if the selection has no key affinity. */
+    final KeyOwners owners;
 
     /** Indexes take turns at a scan's budget, so that long searches do not starve the other members. */
     long lastTurn;
@@ -56,7 +53,6 @@ final class SelectionIndex {
     private final StateMemory memory;
     private final int[] idHashes;
     private final Set<Member> members = new HashSet<>();
-    private final Map<Long, Member> ownersOldestFirst = new LinkedHashMap<>();
     private Basis basis;
     private RecentOffsets returned;
     private long returnedPosition;
@@ -69,6 +65,7 @@ final class SelectionIndex {
     SelectionIndex(Selection selection, StateMemory memory) {
         this.selection = selection;
         this.memory = memory;
+        this.owners = new KeyOwners(memory);
         this.idHashes = selection.selector().correlationIds().stream()
                 .mapToInt(SelectionIndex::hashOf)
                 .sorted()
@@ -98,7 +95,7 @@ final class SelectionIndex {
     /** Removes a member. Returns true if it was the last one, in which case the index has freed its memory. */
     boolean remove(Member member) {
         members.remove(member);
-        ownersOldestFirst.values().removeIf(member::equals);
+        owners.remove(member);
         if (members.isEmpty()) {
             matches.clear();
             retests.clear();
@@ -212,27 +209,8 @@ final class SelectionIndex {
         return true;
     }
 
-    boolean mayStartKey(Member member, long key) {
-        return ownersOldestFirst.getOrDefault(key, member).equals(member);
-    }
-
-    void assignKeys(Member member, Set<Long> keys) {
-        if (!selection.hasKeyAffinity()) {
-            return;
-        }
-        int sizeMax = memory.hasRoomForSelections(0) ? OWNED_KEYS_MAX : ownersOldestFirst.size();
-        for (Long key : keys) {
-            ownersOldestFirst.remove(key);
-            ownersOldestFirst.put(key, member);
-            if (ownersOldestFirst.size() > sizeMax) {
-                ownersOldestFirst.remove(ownersOldestFirst.keySet().iterator().next());
-            }
-        }
-        account();
-    }
-
     private long heapBytes() {
-        return matches.heapBytes() + retests.heapBytes() + (long) ownersOldestFirst.size() * OWNED_KEY_HEAP_BYTES;
+        return matches.heapBytes() + retests.heapBytes();
     }
 
     private void account() {

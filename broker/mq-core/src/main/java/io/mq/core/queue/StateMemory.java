@@ -162,6 +162,11 @@ public final class StateMemory {
         return selectionBytes.get() + bytes <= percent(SELECTIONS_PERCENT);
     }
 
+    /** Returns whether at least half of the memory for selections is free. */
+    boolean hasSpareRoomForKeys() {
+        return hasRoomForSelections(percent(SELECTIONS_PERCENT) / 2);
+    }
+
     void reserveSelection(long bytes) {
         if (bytes > 0 && !hasRoomForSelections(bytes)) {
             throw account.refusal(

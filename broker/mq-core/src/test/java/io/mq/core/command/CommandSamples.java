@@ -21,6 +21,7 @@ import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
@@ -115,6 +116,7 @@ final class CommandSamples {
             case PLACED_APPEND -> PlacedAppendCommand.of(new AppendCommand(PARTITION, BATCH));
             case ADVANCE_LOG_START -> new AdvanceLogStartCommand(PARTITION, 3);
             case DELETE_SETTLED -> new DeleteSettledCommand(PARTITION, 3);
+            case DELETE_FILTERED -> new DeleteSettledCommand(PARTITION, 3, List.of(new Skip("g", 1)));
             case TRIM -> new TrimCommand(PARTITION, 3, NOW);
             case CREATE_TOPIC_1 -> create(FIRST, 1);
             case CREATE_TOPIC -> create(BASIC, 1);

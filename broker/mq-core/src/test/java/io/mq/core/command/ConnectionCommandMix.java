@@ -5,6 +5,7 @@ import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.command.group.DeleteFencedGroupCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class ConnectionCommandMix {
                         List.of(Claim.State.values()).get(random.nextInt(4) % 3),
                         random.nextInt(9)),
                 new DeleteFencedGroupCommand(claim.name(), random.nextInt(3)),
+                new DeleteSettledCommand(partition, claim.id(), List.of(new Skip(claim.name(), 0))),
                 new DeleteSettledCommand(partition, random.nextInt(60)));
     }
 }

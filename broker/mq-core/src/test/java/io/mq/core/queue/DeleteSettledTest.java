@@ -7,6 +7,7 @@ import io.mq.batch.Records;
 import io.mq.core.file.LiveFiles;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.Settlement.Action;
@@ -91,6 +92,60 @@ class DeleteSettledTest extends QueueFixture {
 
         fixture.broker().groups().delete("audit").join();
         assertStartSettlesAt(3);
+    }
+
+    private void filterLogGroup(String filter) {
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter("audit", new GroupChange().filter(filter).build(), List.of(TOPIC))
+                .join();
+    }
+
+    private void awaitNoLag() {
+        await().until(() -> fixture.broker().groups().describe("audit").lag() == 0);
+    }
+
+    @Test
+    void filteredLogGroupHoldsTheStartOnlyAtItsFirstMatch() {
+        filterLogGroup("key = 'rare'");
+        publish(5, i -> Records.record(i == 3 ? "rare" : "usual", "m"));
+        deleteSettled(TOPIC, false);
+        await().until(() -> logStart(TOPIC) > 0);
+        assertStartSettlesAt(3);
+
+        fixture.broker().groups().commit("audit", TOPIC, 0, 4, "").join();
+        await().until(() -> logStart(TOPIC) == 5);
+    }
+
+    @Test
+    void filterThatMayMatchALaterAttemptHoldsTheStart() {
+        filterLogGroup("attempt > 1");
+        publishKilobytes(1);
+        awaitNoLag();
+
+        deleteSettled(TOPIC, false);
+        assertStartSettlesAt(0);
+    }
+
+    @Test
+    void messageThatALongerTtlRevivesHoldsTheStart() {
+        setTtl(Duration.ofMinutes(1));
+        publishKilobytes(1);
+        fixture.passTime(Duration.ofMinutes(2));
+        filterLogGroup("color IS NULL");
+        awaitNoLag();
+
+        setTtl(Duration.ofHours(1));
+        deleteSettled(TOPIC, false);
+        assertStartSettlesAt(0);
+    }
+
+    private void setTtl(Duration ttl) {
+        fixture.broker()
+                .topics()
+                .alter(TOPIC, 0, TopicConfig.DEFAULTS.with(TopicSetting.TTL, ttl))
+                .join();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
@@ -27,5 +28,9 @@ class DeleteSettledCommandTest {
         fixture.apply(new CommitOffsetCommand("late", partition, 1, "", StateFixture.NOW));
 
         assertThat(fixture.apply(new DeleteSettledCommand(partition, 3))).isEqualTo(1);
+        assertThat(fixture.apply(new DeleteSettledCommand(partition, 3, List.of(new Skip("late", 2)))))
+                .isEqualTo(1);
+        assertThat(fixture.apply(new DeleteSettledCommand(partition, 3, List.of(new Skip("late", 1)))))
+                .isEqualTo(3);
     }
 }

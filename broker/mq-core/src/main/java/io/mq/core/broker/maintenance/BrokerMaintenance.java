@@ -18,6 +18,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.StorageSettings;
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
 import io.mq.core.storage.Scrubber;
@@ -95,6 +96,7 @@ public final class BrokerMaintenance {
     private final EncryptionMaintenance encryption;
     private final Subscriptions subscriptions;
     private final Queues queues;
+    private final LagScanner scanner;
     private final DiskSpace diskSpace;
     private final MetadataMemory metadata;
     private final TrafficCounters counters;
@@ -125,6 +127,7 @@ public final class BrokerMaintenance {
             EncryptionMaintenance encryption,
             Subscriptions subscriptions,
             Queues queues,
+            LagScanner scanner,
             DiskSpace diskSpace,
             MetadataMemory metadata,
             TrafficCounters counters,
@@ -140,6 +143,7 @@ public final class BrokerMaintenance {
         this.encryption = encryption;
         this.subscriptions = subscriptions;
         this.queues = queues;
+        this.scanner = scanner;
         this.diskSpace = diskSpace;
         this.metadata = metadata;
         this.counters = counters;
@@ -172,7 +176,7 @@ public final class BrokerMaintenance {
             // must also run periodically, because raising the feature level can change a group's coordinator too.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);
         }
-        new RetentionEnforcer(shards, schedule, queues.maintenance(), clock).startOn(scheduler, diskSpace);
+        new RetentionEnforcer(shards, schedule, queues.maintenance(), scanner, clock).startOn(scheduler, diskSpace);
         repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.maintenance()::step);
         repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
         expiryTask.repeat(scheduler, schedule.retentionInterval, this::expireProducers);

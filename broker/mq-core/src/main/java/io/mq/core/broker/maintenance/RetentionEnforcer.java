@@ -5,11 +5,13 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
+import io.mq.core.delivery.LagScanner;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
@@ -33,8 +35,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
 /**
  * Enforces retention in the shards that this node leads, by journaling a new start offset for each log. The next
@@ -73,6 +75,7 @@ final class RetentionEnforcer {
     private final Shards shards;
     private final BrokerMaintenance.Schedule defaults;
     private final RetentionCopies copies;
+    private final LagScanner scanner;
     private final InstantSource clock;
     private final BackgroundTask task;
     private final BackgroundTask holdTask;
@@ -81,9 +84,14 @@ final class RetentionEnforcer {
     private boolean isHoldLogged;
 
     RetentionEnforcer(
-            Shards shards, BrokerMaintenance.Schedule defaults, QueueMaintenance queues, InstantSource clock) {
+            Shards shards,
+            BrokerMaintenance.Schedule defaults,
+            QueueMaintenance queues,
+            LagScanner scanner,
+            InstantSource clock) {
         this.shards = shards;
         this.defaults = defaults;
+        this.scanner = scanner;
         this.clock = clock;
         this.task = shards.tasks().add("retention cannot delete old messages");
         this.copies = queues.copiesFor(task);
@@ -101,7 +109,7 @@ final class RetentionEnforcer {
     }
 
     private synchronized void enforce() {
-        SettledOffsets settled = new SettledOffsets(shards.state());
+        SettledOffsets settled = new SettledOffsets(shards.state(), scanner);
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
@@ -135,7 +143,7 @@ final class RetentionEnforcer {
      */
     private void reviewHold() {
         List<Shard> held = new RetentionHold(shards).heldShards();
-        SettledOffsets settled = new SettledOffsets(shards.state());
+        SettledOffsets settled = new SettledOffsets(shards.state(), scanner);
         Optional<Topic> expiring = held.stream()
                 .flatMap(shard ->
                         shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic, settled)))
@@ -172,7 +180,7 @@ final class RetentionEnforcer {
                                 .find(id)
                                 .filter(log -> log.start() < log.end())
                                 .filter(log -> mayExpire(topic, id, log)
-                                        || settled.of(topic, id, log) > log.start()
+                                        || settled.mayDelete(topic, id, log)
                                         || mayBeDeletedEarly(topic)
                                         || isTemporary(topic))
                                 .isPresent());
@@ -221,20 +229,37 @@ final class RetentionEnforcer {
         }
         Target old = new Target(shard, topic, id, log, DeletionReason.RETENTION);
         task.attempt(old.item(false), () -> release(old, startOfPartition(topic, id, log)));
-        task.attempt(unneeded.item(false), () -> deleteSettled(unneeded, settled.of(topic, id, log)));
+        task.attempt(unneeded.item(false), () -> deleteSettled(unneeded, settled));
     }
 
-    private void deleteSettled(Target target, long settled) {
+    private void deleteSettled(Target target, SettledOffsets offsets) {
         PartitionId id = target.id;
+        DeleteSettledCommand command =
+                offsets.deletion(target.topic, id, target.log, shards.haveLevel(FeatureLevels.RELEASE_0_5));
+        long settled = command.logStart();
         if (settled <= target.log.start()) {
             return;
         }
         List<Backlog> users = target.shard.state().backlogs().using(id);
         if (users.stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
-            submit(target, settled, new DeleteSettledCommand(id, settled), start -> start);
+            submit(target, settled, () -> submitIfCurrent(target, command));
             // A record that is still needed, such as an edited dead message's original, must not keep all later ones.
             copies.copyBeforeRetention(id, settled, users, () -> {});
         }
+    }
+
+    /** The state machine checks the offsets, but not the filters, which are in the catalog's shard. */
+    private CompletableFuture<Long> submitIfCurrent(Target target, DeleteSettledCommand command) {
+        if (command.skips().isEmpty()) {
+            return target.shard.journal().submit(command);
+        }
+        long start = target.log.start();
+        Predicate<Skip> isCurrent =
+                skip -> scanner.skip(skip.group(), target.id, Math.max(start, skip.committed())) >= command.logStart();
+        return shards.caughtUp(List.of(shards.catalog()))
+                .thenCompose(upToDate -> command.skips().stream().allMatch(isCurrent)
+                        ? target.shard.journal().submit(command)
+                        : CompletableFuture.completedFuture(start));
     }
 
     private void release(Target target, long newStart) {
@@ -308,21 +333,19 @@ final class RetentionEnforcer {
     }
 
     private void advance(Target target, long newStart) {
-        submit(
-                target,
-                newStart,
-                new AdvanceLogStartCommand(target.id, newStart),
-                AdvanceLogStartCommand.Advanced::logStart);
+        submit(target, newStart, () -> target.shard
+                .journal()
+                .submit(new AdvanceLogStartCommand(target.id, newStart))
+                .thenApply(AdvanceLogStartCommand.Advanced::logStart));
     }
 
-    private <R> void submit(Target target, long before, Command<R> command, ToLongFunction<R> newStart) {
+    /** @param command submits a command, and returns the log's new start offset */
+    private void submit(Target target, long before, Supplier<CompletableFuture<Long>> command) {
         long oldStart = target.log.start();
         Supplier<CompletableFuture<Optional<Deletion>>> deletion =
-                () -> target.shard.journal().submit(command).thenApply(result -> {
+                () -> command.get().thenApply(newStart -> {
                     target.shard.data().checkpointer().requestCheckpoint();
-                    return Optional.of(newStart.applyAsLong(result))
-                            .filter(start -> start > oldStart)
-                            .map(target::before);
+                    return Optional.of(newStart).filter(start -> start > oldStart).map(target::before);
                 });
         task.start(target.item(true), () -> shards.deletions().trySubmitPartial(target.before(before), deletion));
     }

@@ -1,5 +1,9 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
+import io.mq.core.delivery.LagScanner;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -11,22 +15,58 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
-/** Finds how far all groups have settled or committed the partitions of the topics with {@code delete_settled}. */
+/** Finds how far all groups have settled, committed or filtered out the messages of topics with {@code delete_settled}. */
 final class SettledOffsets {
 
     private final StateView state;
+    private final LagScanner scanner;
 
     /** The groups that have an offset in any partition of a topic, by topic id. Null until first needed. */
     private Map<Integer, List<String>> groupsByTopic;
 
     /** Creates an instance for one retention check. The state machine protects the groups that appear during it. */
-    SettledOffsets(StateView state) {
+    SettledOffsets(StateView state, LagScanner scanner) {
         this.state = state;
+        this.scanner = scanner;
     }
 
-    /** Returns the offset before which the partition's messages may be deleted. */
-    long of(Topic topic, PartitionId partition, SegmentLog log) {
+    /** Returns the command that deletes what no group needs. Its start offset may lie before that of the log. */
+    DeleteSettledCommand deletion(Topic topic, PartitionId partition, SegmentLog log, boolean maySkip) {
+        List<Skip> skips = new ArrayList<>();
+        long settled = lowest(topic, partition, log, committed -> {
+            if (!maySkip || !hasFixedFilter(committed.group()) || skips.size() == DeleteSettledCommand.SKIPS_MAX) {
+                return committed.offset();
+            }
+            skips.add(new Skip(committed.group(), committed.offset()));
+            return scanner.skip(committed.group(), partition, Math.max(log.start(), committed.offset()));
+        });
+        skips.removeIf(skip -> skip.committed() >= settled);
+        return new DeleteSettledCommand(partition, settled, skips);
+    }
+
+    /** Returns whether messages would be deleted now, or might be once the scanner has examined them. */
+    boolean mayDelete(Topic topic, PartitionId partition, SegmentLog log) {
+        long start = log.start();
+        long settled = lowest(topic, partition, log, committed -> {
+            String group = committed.group();
+            long next = Math.max(start, committed.offset());
+            if (!hasFixedFilter(group)) {
+                return next;
+            }
+            return scanner.hasFound(group, partition, next) ? scanner.skip(group, partition, next) : log.end();
+        });
+        return settled > start;
+    }
+
+    /** Returns whether the group is a log group with a filter that gives the same result on every attempt. */
+    private boolean hasFixedFilter(String group) {
+        Filter filter = state.filter(group);
+        return !state.settings(group).isQueue() && !filter.isAll() && !filter.usesAttempt();
+    }
+
+    private long lowest(Topic topic, PartitionId partition, SegmentLog log, Function<GroupOffset, Long> firstNeeded) {
         TopicConfig config = topic.config();
         if (partition.isSide() || !config.get(TopicSetting.DELETE_SETTLED).orElse(false)) {
             return 0;
@@ -39,7 +79,7 @@ final class SettledOffsets {
         // A group has no offset yet in a partition that was just added, and will read it from the start.
         return groups.stream()
                 .mapToLong(group ->
-                        state.offset(group, partition).map(GroupOffset::offset).orElse(0L))
+                        state.offset(group, partition).map(firstNeeded).orElse(0L))
                 .reduce(log.end(), Math::min);
     }
 

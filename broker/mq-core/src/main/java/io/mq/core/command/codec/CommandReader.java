@@ -114,6 +114,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case PUT_CLAIM -> packed(PutClaimCommand.class, PutClaimCommand::unpack);
             case RELEASE_CLAIM -> packed(ReleaseClaimCommand.class, ReleaseClaimCommand::unpack);
             case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
+            case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
             case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
             case TRIM -> packed(TrimCommand.class, TrimCommand::unpack);
             case PURGE_QUEUE -> packed(PurgeQueueCommand.class, PurgeQueueCommand::unpack);

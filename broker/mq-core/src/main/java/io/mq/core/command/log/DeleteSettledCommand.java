@@ -6,17 +6,30 @@ import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
+import java.util.List;
 
 /**
  * Advances a log's start offset, but not past any group's offset, which a seek may just have moved back. If the start
  * then lies in the active segment, a new segment begins, so that a queue that is never empty also frees its disk.
  * Returns the new start offset.
+ *
+ * @param skips the groups whose offsets the start may pass
  */
-public record DeleteSettledCommand(PartitionId partition, long logStart) implements Command<Long> {
+public record DeleteSettledCommand(PartitionId partition, long logStart, List<Skip> skips) implements Command<Long> {
+
+    /** Keeps the command below 256 KiB. */
+    public static final int SKIPS_MAX = 1000;
+
+    /** States that a log group would receive no message between {@code committed} and the new start. */
+    public record Skip(String group, long committed) {}
+
+    public DeleteSettledCommand(PartitionId partition, long logStart) {
+        this(partition, logStart, List.of());
+    }
 
     @Override
     public CommandType type() {
-        return CommandType.DELETE_SETTLED;
+        return skips.isEmpty() ? CommandType.DELETE_SETTLED : CommandType.DELETE_FILTERED;
     }
 
     @Override
@@ -27,6 +40,14 @@ public record DeleteSettledCommand(PartitionId partition, long logStart) impleme
     @Override
     public void pack(Packer out) {
         out.add(partition).add(logStart);
+        if (!skips.isEmpty()) {
+            out.addAll(skips, skip -> out.add(skip.group).add(skip.committed));
+        }
+    }
+
+    public static DeleteSettledCommand unpackWithSkips(Unpacker in) {
+        return new DeleteSettledCommand(
+                in.nextPartition(), in.nextLong(), in.nextList(() -> new Skip(in.nextText(), in.nextLong())));
     }
 
     public static DeleteSettledCommand unpack(Unpacker in) {

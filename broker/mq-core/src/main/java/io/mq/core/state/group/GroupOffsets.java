@@ -13,6 +13,7 @@ import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.command.group.SeekCommand.Target;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
+import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
@@ -171,9 +172,11 @@ public final class GroupOffsets implements StatePart {
 
     private long deleteSettled(DeleteSettledCommand command) throws IOException {
         PartitionId partition = command.partition();
+        Set<Skip> skips = Set.copyOf(command.skips());
         long settled = byGroup.values().stream()
                 .map(offsets -> offsets.get(partition))
                 .filter(Objects::nonNull)
+                .filter(offset -> !skips.contains(new Skip(offset.group(), offset.offset())))
                 .mapToLong(GroupOffset::offset)
                 .reduce(command.logStart(), Math::min);
         long start = logs.advanceStart(new AdvanceLogStartCommand(partition, settled))
