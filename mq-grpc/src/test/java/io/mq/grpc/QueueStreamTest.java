@@ -126,6 +126,24 @@ class QueueStreamTest {
     }
 
     @Test
+    void batchesGrowWithinTheByteCredit() throws Exception {
+        server.fill("t", 300, 10_000);
+        Work work = ready(init(0));
+        work.send(ConsumeRequest.newBuilder()
+                .setCredit(Credit.newBuilder().setMessages(1000).setBytes(2_000_000))
+                .build());
+        work.send(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
+        List<Long> sizes = new ArrayList<>();
+        for (ConsumeResponse response = work.next(); !response.hasDrained(); response = work.next()) {
+            sizes.add(response.getLeased().getCreditBytes());
+        }
+
+        assertThat(sizes.get(0)).isLessThanOrEqualTo(128 << 10);
+        assertThat(sizes).anyMatch(size -> size > 256 << 10).allMatch(size -> size <= 384 << 10);
+        assertThat(sizes.stream().mapToLong(size -> size).sum()).isBetween(2_000_000L, 2_000_000L + (128 << 10));
+    }
+
+    @Test
     void ackRangeSettlesOnlyItsOwnLeaseAndReportsDifferingResults() throws Exception {
         server.fill("t", 6, 10);
         Work work = ready(init(0));

@@ -10,8 +10,8 @@ import java.util.RandomAccess;
 import java.util.function.Predicate;
 
 /**
- * The headers of a record that has very many of them. The headers stay encoded in the record's bytes, and are decoded
- * on each access. Each header then takes 20 bytes of heap, instead of at least 120 bytes as objects.
+ * Headers that are very many or rarely read. They stay encoded in the record's bytes, and are decoded on each access.
+ * Each header then takes 20 bytes of heap, instead of at least 120 bytes as objects.
  *
  * <p>Immutable, provided that the record's bytes do not change.
  */
@@ -51,7 +51,7 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
 
     /** Returns the encoded header at this index: a protobuf map entry without its tag and length. */
     public ByteBuffer entry(int number) {
-        ByteBuffer in = withLength(number);
+        ByteBuffer in = bytes.duplicate().position(index[number * COLUMNS + ENTRY]);
         int length = RecordCodec.length(in);
         return in.slice(in.position(), length);
     }

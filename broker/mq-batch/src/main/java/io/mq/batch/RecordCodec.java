@@ -111,6 +111,15 @@ public final class RecordCodec {
     }
 
     /**
+     * Like {@link #decodeCompactly}, but always leaves the headers encoded. This is faster if most are only passed on.
+     *
+     * @throws InvalidBatchException unless the record is {@linkplain #requireReadable readable}
+     */
+    public static Record decodeLazily(ByteBuffer source) {
+        return decodeWithEncodedHeaders(source.slice(), true);
+    }
+
+    /**
      * Returns whether {@link #decodeCompactly} would leave the headers encoded. Returns false if the bytes are not a
      * valid record.
      */
@@ -139,7 +148,7 @@ public final class RecordCodec {
                 case KEY -> key = Optional.of(lengthDelimited(in));
                 case HEADER -> {
                     if (headers.size() == eagerHeadersMax) {
-                        return decodeWithEncodedHeaders(in.position(start).slice());
+                        return decodeWithEncodedHeaders(in.position(start).slice(), false);
                     }
                     headers = headers.isEmpty() ? new ArrayList<>(4) : headers;
                     headers.add(decodeHeader(lengthDelimited(in)));
@@ -150,10 +159,10 @@ public final class RecordCodec {
         return new Record(key, payload, List.copyOf(headers));
     }
 
-    private static Record decodeWithEncodedHeaders(ByteBuffer in) {
+    private static Record decodeWithEncodedHeaders(ByteBuffer in, boolean isTextChecked) {
         Optional<ByteBuffer> key = Optional.empty();
         ByteBuffer payload = EMPTY;
-        int[] index = new int[walk(in.duplicate(), false) * EncodedHeaders.COLUMNS];
+        int[] index = new int[walk(in.duplicate(), isTextChecked) * EncodedHeaders.COLUMNS];
         for (int row = 0; in.hasRemaining(); ) {
             int tag = Varint.get(in);
             switch (tag) {
@@ -166,7 +175,7 @@ public final class RecordCodec {
                 default -> skip(in, tag);
             }
         }
-        return new Record(key, payload, new EncodedHeaders(in, index));
+        return new Record(key, payload, index.length == 0 ? List.of() : new EncodedHeaders(in, index));
     }
 
     private static void indexHeader(ByteBuffer in, int[] index, int row) {

@@ -126,6 +126,16 @@ public final class QueueReceiver implements AutoCloseable {
         return connection.callbacks().expose(session.ack(leases(messages)));
     }
 
+    /**
+     * Like {@link #ackAsync}, but the future completes on the event loop. Lazy acks are sent in batches, which share
+     * a future.
+     *
+     * @hidden for internal use only
+     */
+    public CompletableFuture<Void> ackInBackground(LeasedMessage message, boolean isLazy) {
+        return isLazy ? session.ackLazily(message.lease()) : session.ack(List.of(message.lease()));
+    }
+
     /** Like {@link #ackAsync}, but nacks, rejects, parks or releases the messages. */
     public CompletableFuture<Void> settle(Collection<LeasedMessage> messages, SettleException how) {
         return connection.callbacks().expose(session.settle(leases(messages), how.settlement()));

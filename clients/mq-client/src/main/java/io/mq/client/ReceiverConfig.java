@@ -20,7 +20,8 @@ public record ReceiverConfig(
         Optional<Duration> lease,
         String selector,
         boolean priorityOrder,
-        Duration redeliveryDelay) {
+        Duration redeliveryDelay,
+        int prefetchMax) {
 
     public ReceiverConfig {
         Objects.requireNonNull(topic, "topic");
@@ -28,8 +29,24 @@ public record ReceiverConfig(
         Objects.requireNonNull(selector, "selector");
         require(!group.isEmpty(), "the group name is empty; a receiver requires a group");
         require(prefetch >= 0, "prefetch is %d, expected 0 or more".formatted(prefetch));
+        require(prefetchMax >= prefetch, "prefetchMax is %d, expected at least the prefetch of %d".formatted(prefetchMax, prefetch));
         require(prefetchBytes >= 0, "prefetchBytes is %d, expected 0 or more".formatted(prefetchBytes));
         require(!redeliveryDelay.isNegative(), "redeliveryDelay is %s, expected 0 or more".formatted(redeliveryDelay));
+    }
+
+    /** Creates a configuration with a fixed prefetch. */
+    public ReceiverConfig(
+            String group,
+            String topic,
+            Optional<String> consumerId,
+            StartFrom start,
+            int prefetch,
+            long prefetchBytes,
+            Optional<Duration> lease,
+            String selector,
+            boolean priorityOrder,
+            Duration redeliveryDelay) {
+        this(group, topic, consumerId, start, prefetch, prefetchBytes, lease, selector, priorityOrder, redeliveryDelay, prefetch);
     }
 
     /** Returns a builder for a receiver that reads the topic as a member of the queue group, and creates the group. */
@@ -45,6 +62,7 @@ public record ReceiverConfig(
         private Optional<String> consumerId = Optional.empty();
         private StartFrom start = StartFrom.earliest();
         private int prefetch = 100;
+        private int prefetchMax = 2000;
         private long prefetchBytes = 1 << 20;
         private Optional<Duration> lease = Optional.empty();
         private String selector = "";
@@ -70,10 +88,19 @@ public record ReceiverConfig(
 
         /**
          * Sets how many messages are leased ahead of the polls. With 0, a message is leased only when a poll asks for
-         * it. Default: 100.
+         * it. By default, the number {@linkplain #prefetch(int, int) adapts}.
          */
         public Builder prefetch(int messages) {
-            prefetch = messages;
+            return prefetch(messages, messages);
+        }
+
+        /**
+         * Leases ahead as many messages as the application polls in 125 ms, within these limits. A receiver that slows
+         * down returns the excess within about a second. A minimum of 0 turns prefetching off. Default: 100 to 2,000.
+         */
+        public Builder prefetch(int messagesMin, int messagesMax) {
+            prefetch = messagesMin;
+            prefetchMax = messagesMax;
             return this;
         }
 
@@ -132,7 +159,8 @@ public record ReceiverConfig(
                     lease,
                     selector,
                     priorityOrder,
-                    redeliveryDelay);
+                    redeliveryDelay,
+                    prefetchMax);
         }
     }
 }

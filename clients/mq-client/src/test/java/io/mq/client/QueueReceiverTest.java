@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,30 @@ class QueueReceiverTest extends WithRealBroker {
             assertThat(next(receiver).payloadText()).isEqualTo("later");
             receiver.ackAsync(List.of(held)).join();
         }
+    }
+
+    @Test
+    void stalledReceiverReturnsItsGrownWindowWithoutLosingOrderOrAttempts() {
+        List<String> sent = IntStream.range(0, 150).mapToObj(i -> "k:" + i).toList();
+        publish(sent.toArray(String[]::new));
+        QueueReceiver receiver = client.receiver(receiving().prefetch(2, 50).build());
+        receiver.ack(Stream.generate(() -> next(receiver)).limit(100).toList());
+
+        eventually(() -> assertThat(queueStats().leased()).isLessThanOrEqualTo(2));
+        assertThat(remaining(receiver))
+                .isEqualTo(sent.stream().skip(100).map(text -> text + "#1").toList());
+    }
+
+    @Test
+    void lazyAcksAreSentUnpromptedAndBeforeACloseReturns() {
+        publish("a", "b");
+        QueueReceiver receiver = client.receiver(receiving().build());
+        receiver.ackInBackground(next(receiver), true).join();
+
+        var stored = receiver.ackInBackground(next(receiver), true);
+        receiver.close();
+
+        assertThat(stored).isCompleted();
     }
 
     @Test

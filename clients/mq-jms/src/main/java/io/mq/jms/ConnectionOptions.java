@@ -140,9 +140,24 @@ public abstract class ConnectionOptions implements Referenceable, Serializable {
         return options.number(Option.PREFETCH);
     }
 
-    /** Sets how many messages a consumer may buffer, or 0 to fetch each one on demand. Default: 100. */
+    /**
+     * Sets how many messages a consumer may buffer, or 0 to fetch each one on demand. Unless this is set, the limit is
+     * 100, and grows to 2,000 while a consumer is fast.
+     */
     public void setPrefetch(int prefetch) {
         set(Option.PREFETCH, String.valueOf(prefetch));
+    }
+
+    public boolean isBlockOnAcknowledge() {
+        return options.flag(Option.BLOCK_ON_ACKNOWLEDGE);
+    }
+
+    /**
+     * Sets whether {@code AUTO_ACKNOWLEDGE} and {@code CLIENT_ACKNOWLEDGE} sessions wait until each acknowledgement is
+     * durable. If not, they are much faster, but a crash can repeat 1,000 acknowledged messages. Default: true.
+     */
+    public void setBlockOnAcknowledge(boolean blockOnAcknowledge) {
+        set(Option.BLOCK_ON_ACKNOWLEDGE, String.valueOf(blockOnAcknowledge));
     }
 
     public int getRedeliveryDelayMillis() {

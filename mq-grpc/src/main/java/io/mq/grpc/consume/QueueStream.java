@@ -220,6 +220,11 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     @Override
+    long creditBytes() {
+        return Math.max(0, credit.bytes());
+    }
+
+    @Override
     Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch) {
         int count = messages.size();
         if (count == 0) {

@@ -10,6 +10,7 @@ import io.mq.core.queue.WorkRequest;
 import io.mq.core.queue.Worker;
 import io.mq.core.session.Session;
 import io.mq.grpc.flow.ConsumerThrottle;
+import io.mq.grpc.flow.FrameSize;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.StatusMapping;
 import java.util.List;
@@ -26,11 +27,15 @@ import java.util.concurrent.ScheduledExecutorService;
 abstract class WorkerCall<A> implements Worker {
     private static final int PAUSED = -1;
 
+    /** Each batch costs an fsync. At this size, its encoding still avoids G1's humongous allocations of 512 KiB. */
+    private static final int BATCH_BYTES_MAX = 384 << 10;
+
     final Session session;
     final ServerCallStreamObserver<A> call;
     final Executor loop;
     private final OutboundFlow outbound;
     private final ConsumerThrottle throttle;
+    private final FrameSize frameSize;
 
     /** Null until the worker has joined the group. */
     private Membership membership;
@@ -47,6 +52,8 @@ abstract class WorkerCall<A> implements Worker {
     /** The worker's credit, or {@link #PAUSED} while the socket or a quota keeps it from being used. */
     private volatile int capacity;
 
+    private volatile int capacityBytes;
+
     private boolean isDraining;
     private String topic = "";
 
@@ -61,6 +68,7 @@ abstract class WorkerCall<A> implements Worker {
         this.call = call;
         this.outbound = outbound;
         this.loop = loop;
+        this.frameSize = new FrameSize(outbound::isMemoryShort);
         this.session = authenticated.longLived(this::end);
         this.throttle = new ConsumerThrottle(session, timer, () -> loop.execute(this::resume));
         outbound.onAdmitted(() -> loop.execute(this::open));
@@ -68,6 +76,11 @@ abstract class WorkerCall<A> implements Worker {
 
     /** Returns the number of further messages that the worker is willing to receive. */
     abstract long credit();
+
+    /** Returns the worker's byte credit. A worker without any gets only small batches. */
+    long creditBytes() {
+        return 0;
+    }
 
     /** Returns the action that sends the messages. Runs on a delivery thread, and may already encode them. */
     abstract Runnable prepareSend(List<LeasedMessage> messages, LeasedBatch leasedBatch);
@@ -114,6 +127,7 @@ abstract class WorkerCall<A> implements Worker {
     private void updateCapacity() {
         boolean isOpen =
                 membership != null && !hasEnded() && outbound.isFree() && !throttle.isPausing() && call.isReady();
+        capacityBytes = (int) Math.min(creditBytes(), Math.min(frameSize.next(), BATCH_BYTES_MAX));
         capacity = isOpen ? (int) Math.min(credit(), Integer.MAX_VALUE) : PAUSED;
     }
 
@@ -145,12 +159,18 @@ abstract class WorkerCall<A> implements Worker {
 
     void drained() {
         outbound.ready();
+        frameSize.drained();
         resume();
     }
 
     @Override
     public final int availableCredit() {
         return isSending ? 0 : Math.max(0, capacity);
+    }
+
+    @Override
+    public final int availableBytes() {
+        return capacityBytes;
     }
 
     @Override
@@ -189,6 +209,7 @@ abstract class WorkerCall<A> implements Worker {
 
     private void deliver(Prepared prepared, LeasedBatch leasedBatch) {
         outbound.send(prepared.send);
+        frameSize.sent(leasedBatch.bytes(), call.isReady());
         throttle.sent(topic, prepared.count, leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
         // before this batch, and lease too many messages.

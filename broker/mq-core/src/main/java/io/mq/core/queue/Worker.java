@@ -16,6 +16,11 @@ public interface Worker {
      */
     int availableCredit();
 
+    /** Returns the batch size that the worker can accept now. Every worker must accept a small batch, so 0 is valid. */
+    default int availableBytes() {
+        return 0;
+    }
+
     /** Returns whether a batch is still being sent, or the worker has credit that it cannot use at the moment. */
     default boolean isBusy() {
         return false;

@@ -113,6 +113,16 @@ public final class BatchRecords {
         }
     }
 
+    /** Like {@link #decode}, but decodes each header only when it is read. */
+    public Optional<Record> decodeLazily(OffsetRecord record) {
+        try {
+            return Optional.of(RecordCodec.decodeLazily(record.encoded()));
+        } catch (InvalidBatchException e) {
+            logSkipped(record.offset(), record.offset(), e);
+            return Optional.empty();
+        }
+    }
+
     /** Logs that offsets are skipped because the producer's data is malformed. */
     public void logSkipped(long fromInclusive, long toInclusive, InvalidBatchException reason) {
         LOG.log(

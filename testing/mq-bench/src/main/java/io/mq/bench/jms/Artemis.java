@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts an Artemis broker that fsyncs before it confirms a send or a commit, as mq does. */
+/** Starts an Artemis broker that fsyncs before it confirms a send, an acknowledgement or a commit, as mq does. */
 final class Artemis {
 
     private static final String BROKER_XML = """
@@ -26,6 +26,8 @@ final class Artemis {
                 <security-enabled>false</security-enabled>
                 <journal-type>NIO</journal-type>
                 <journal-datasync>true</journal-datasync>
+                <journal-sync-transactional>true</journal-sync-transactional>
+                <journal-sync-non-transactional>true</journal-sync-non-transactional>
                 <journal-buffer-timeout>%d</journal-buffer-timeout>
                 <journal-pool-files>10</journal-pool-files>
                 <max-disk-usage>-1</max-disk-usage>
@@ -39,7 +41,7 @@ final class Artemis {
     private Artemis() {}
 
     /** @param bufferTimeoutNanos how long Artemis collects writes for one fsync */
-    static Provider start(int bufferTimeoutNanos, String urlQuery, CleanupStack cleanup) throws IOException {
+    static Provider start(int bufferTimeoutNanos, String options, CleanupStack cleanup) throws IOException {
         Path libraries = libraries();
         Path directory = Files.createTempDirectory("mq-bench-artemis");
         cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
@@ -56,7 +58,10 @@ final class Artemis {
                 ArtemisMain.class.getName(),
                 config.toUri().toString());
         cleanup.register(() -> BrokerProcess.launch(directory, command)).awaitPort(port);
-        return connect(clientLoader(libraries), "tcp://127.0.0.1:" + port + urlQuery);
+        ClassLoader loader = clientLoader(libraries);
+        String address = "tcp://127.0.0.1:" + port;
+        ConnectionFactory nonBlocking = factory(loader, Provider.url(address, false, options));
+        return new Provider(factory(loader, Provider.url(address, true, options)), nonBlocking, (XAConnectionFactory) nonBlocking);
     }
 
     private static Path libraries() throws IOException {
@@ -67,12 +72,11 @@ final class Artemis {
         return Path.of(directory).toAbsolutePath();
     }
 
-    private static Provider connect(ClassLoader loader, String url) throws IOException {
+    private static ConnectionFactory factory(ClassLoader loader, String url) throws IOException {
         try {
-            Object factory = loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
+            return (ConnectionFactory) loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
                     .getConstructor(String.class)
                     .newInstance(url);
-            return new Provider((ConnectionFactory) factory, (XAConnectionFactory) factory);
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot create Artemis' connection factory", e);
         }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compare mq's Jakarta Messaging provider with Apache Artemis.",
             "Both brokers use fsync. Messages are persistent and have 1 KiB."
-                    + " Results are messages per second, unless their name ends in 'ms'. Takes six minutes."
+                    + " Results are messages per second, unless their name ends in 'ms'. Takes ten minutes."
         },
         sortOptions = false)
 public final class JmsCommand implements Callable<Integer> {
@@ -37,11 +37,20 @@ public final class JmsCommand implements Callable<Integer> {
         SEND_1,
         SEND_16,
         RECEIVE_AUTO,
+        RECEIVE_AUTO_NO_BLOCK,
         RECEIVE_DUPS_OK,
+        RECEIVE_CLIENT_100,
+        RECEIVE_TRANSACTED_1,
+        RECEIVE_TRANSACTED_100,
         TRANSACTED_1,
         TRANSACTED_100,
         XA,
         REQUEST_REPLY_P99_MS;
+
+        /** A commit always waits for its fsync, so blocking would only cost Artemis a second round trip. */
+        boolean blocksOnAcknowledge() {
+            return this == RECEIVE_AUTO || this == RECEIVE_CLIENT_100;
+        }
 
         @Override
         public String toString() {
@@ -87,7 +96,7 @@ public final class JmsCommand implements Callable<Integer> {
     @Option(
             names = "--artemis-options",
             paramLabel = "QUERY",
-            description = "Options of Artemis' connection URL, such as blockOnAcknowledge=true.")
+            description = "Options of Artemis' connection URL, such as consumerWindowSize=0.")
     private String artemisOptions = "";
 
     @Mixin
@@ -97,12 +106,12 @@ public final class JmsCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> results;
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            Provider artemis = Artemis.start(bufferTimeoutNanos, query(artemisOptions), cleanup);
+            Provider artemis = Artemis.start(bufferTimeoutNanos, artemisOptions, cleanup);
             String address = cleanup.register(() -> ServerMixin.start(false, Map.of()))
                     .endpoint()
                     .address();
-            String url = address + query(mqOptions);
-            Provider mq = new Provider(new MqConnectionFactory(url), new MqXAConnectionFactory(url));
+            String url = Provider.url(address, false, mqOptions);
+            Provider mq = new Provider(new MqConnectionFactory(Provider.url(address, true, mqOptions)), new MqConnectionFactory(url), new MqXAConnectionFactory(url));
             compare(mq, artemis, 1, round -> "warm-up");
             results = compare(mq, artemis, rounds, round -> "round " + round);
         }
@@ -118,7 +127,7 @@ public final class JmsCommand implements Callable<Integer> {
             samples.add(side, measure(workload, side));
             if (side.equals(mq)) {
                 output.progress(System.out)
-                        .accept("%-8s %-21s mq %,10.1f   Artemis %,10.1f"
+                        .accept("%-8s %-22s mq %,10.1f   Artemis %,10.1f"
                                 .formatted(title.apply(round), workload, samples.last(mq), samples.last(artemis)));
             }
         });
@@ -132,17 +141,16 @@ public final class JmsCommand implements Callable<Integer> {
         return results;
     }
 
-    private static String query(String options) {
-        return options.isEmpty() ? "" : "?" + options;
-    }
-
     private double measure(Workload workload, Provider provider) throws Exception {
-        try (JmsLoad load = new JmsLoad(provider, Duration.ofSeconds(seconds))) {
+        try (JmsLoad load = new JmsLoad(provider, workload.blocksOnAcknowledge(), Duration.ofSeconds(seconds))) {
             return switch (workload) {
                 case SEND_1 -> load.send(1);
                 case SEND_16 -> load.send(16);
-                case RECEIVE_AUTO -> load.receive(Session.AUTO_ACKNOWLEDGE);
-                case RECEIVE_DUPS_OK -> load.receive(Session.DUPS_OK_ACKNOWLEDGE);
+                case RECEIVE_AUTO, RECEIVE_AUTO_NO_BLOCK -> load.receive(Session.AUTO_ACKNOWLEDGE, 1);
+                case RECEIVE_DUPS_OK -> load.receive(Session.DUPS_OK_ACKNOWLEDGE, 1);
+                case RECEIVE_CLIENT_100 -> load.receive(Session.CLIENT_ACKNOWLEDGE, 100);
+                case RECEIVE_TRANSACTED_1 -> load.receive(Session.SESSION_TRANSACTED, 1);
+                case RECEIVE_TRANSACTED_100 -> load.receive(Session.SESSION_TRANSACTED, 100);
                 case TRANSACTED_1 -> load.transacted(1);
                 case TRANSACTED_100 -> load.transacted(100);
                 case XA -> load.xa();

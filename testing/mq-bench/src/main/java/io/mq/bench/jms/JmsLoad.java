@@ -41,10 +41,10 @@ final class JmsLoad implements AutoCloseable {
     private final Connection connection;
     private final Queue queue;
 
-    JmsLoad(Provider provider, Duration duration) throws JMSException {
+    JmsLoad(Provider provider, boolean blocksOnAcknowledge, Duration duration) throws JMSException {
         this.provider = provider;
         this.duration = duration;
-        this.connection = provider.factory().createConnection();
+        this.connection = (blocksOnAcknowledge ? provider.blocking() : provider.nonBlocking()).createConnection();
         this.queue = connection.createSession().createQueue("bench-" + UUID.randomUUID());
         connection.start();
     }
@@ -90,8 +90,12 @@ final class JmsLoad implements AutoCloseable {
         }
     }
 
-    /** Returns the messages per second at which one session receives a backlog. */
-    double receive(int acknowledgeMode) throws Exception {
+    /**
+     * Returns the messages per second at which one session receives a backlog.
+     *
+     * @param batchMessages the messages for each commit or call to {@code acknowledge}; must divide the backlog
+     */
+    double receive(int acknowledgeMode, int batchMessages) throws Exception {
         Step fill = transaction(BULK_MESSAGES);
         for (int sent = 0; sent < BACKLOG_MESSAGES; sent += BULK_MESSAGES) {
             fill.run();
@@ -101,13 +105,25 @@ final class JmsLoad implements AutoCloseable {
         // Closing is measured too, because it waits for the acks that are still in flight.
         try (Session session = connection.createSession(acknowledgeMode)) {
             MessageConsumer consumer = session.createConsumer(queue);
-            for (; received < BACKLOG_MESSAGES && isRunning(start); received++) {
-                receiveOne(consumer);
+            for (; received < BACKLOG_MESSAGES && isRunning(start); received += batchMessages) {
+                receiveBatch(session, consumer, batchMessages);
             }
         }
         double rate = received * 1e9 / (System.nanoTime() - start);
         drain(BACKLOG_MESSAGES - received);
         return rate;
+    }
+
+    private static void receiveBatch(Session session, MessageConsumer consumer, int messages) throws JMSException {
+        for (int i = 1; i < messages; i++) {
+            receiveOne(consumer);
+        }
+        Message last = receiveOne(consumer);
+        if (session.getTransacted()) {
+            session.commit();
+        } else if (session.getAcknowledgeMode() == Session.CLIENT_ACKNOWLEDGE) {
+            last.acknowledge();
+        }
     }
 
     /** Returns the 99th percentile of a round trip in milliseconds. The replies use a temporary queue. */
@@ -195,10 +211,12 @@ final class JmsLoad implements AutoCloseable {
         }
     }
 
-    private static void receiveOne(MessageConsumer consumer) throws JMSException {
-        if (consumer.receive(RECEIVE_MILLIS) == null) {
+    private static Message receiveOne(MessageConsumer consumer) throws JMSException {
+        Message message = consumer.receive(RECEIVE_MILLIS);
+        if (message == null) {
             throw new JMSException("a message did not arrive within %d ms".formatted(RECEIVE_MILLIS));
         }
+        return message;
     }
 
     @Override

@@ -3,5 +3,13 @@ package io.mq.bench.jms;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 
-/** The connection factories of a running broker. */
-record Provider(ConnectionFactory factory, XAConnectionFactory xaFactory) {}
+/**
+ * The connection factories of a running broker. The providers have opposite defaults for {@code blockOnAcknowledge},
+ * so it is always set.
+ */
+record Provider(ConnectionFactory blocking, ConnectionFactory nonBlocking, XAConnectionFactory xaFactory) {
+
+    static String url(String address, boolean blocksOnAcknowledge, String options) {
+        return address + "?blockOnAcknowledge=" + blocksOnAcknowledge + (options.isEmpty() ? "" : "&" + options);
+    }
+}

@@ -2,6 +2,7 @@ package io.mq.client.internal.connection;
 
 import io.mq.client.internal.support.Errors;
 import io.mq.shaded.io.grpc.ClientCall;
+import io.mq.shaded.io.grpc.ConnectivityState;
 import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.stub.ClientCalls;
@@ -64,8 +65,11 @@ public final class Unary {
         CompletableFuture<A> response = new CompletableFuture<>();
         connection.loop().execute(() -> {
             connection.watch().start();
-            connection.resetConnectBackoff();
             ManagedChannel channel = connection.channel();
+            // A reset also resolves the servers' names again, which is too costly for every call.
+            if (channel.getState(false) != ConnectivityState.READY) {
+                connection.resetConnectBackoff();
+            }
             ClientCall<Q, A> call = channel.newCall(method, connection.unaryOptions());
             start(call, request, response);
             cancelOnReroute(connection, channel, call, response);

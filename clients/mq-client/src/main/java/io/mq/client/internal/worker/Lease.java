@@ -8,7 +8,6 @@ import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.SharedFields;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The state of a message that a worker holds, from its arrival until the server responds to its settlement.
@@ -79,8 +78,8 @@ public final class Lease {
     /** Whether the server may have applied the settlement although no response confirmed it. */
     boolean outcomeUnknown;
 
-    /** Completes with the result of a receiver's settlement. Null if nobody waits for it. */
-    CompletableFuture<Void> result;
+    /** Receives the result of a receiver's settlement. Null if nobody waits for it. */
+    SharedResult result;
 
     /** Written by the thread that runs the transaction. */
     volatile Enlistment enlistment = Enlistment.NONE;

@@ -3,8 +3,10 @@ package io.mq.client.internal.worker;
 import io.mq.client.MqException;
 import io.mq.proto.Credit;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A receiver's messages that have not been polled yet, and the credit that bounds them. Buffered messages and unused
@@ -20,7 +22,7 @@ final class PrefetchBuffer {
 
     private record Entry(Lease lease, int bytes) {}
 
-    private final int messagesMax;
+    private final PrefetchWindow window;
     private final long bytesMax;
     private final Runnable wakeLoop;
     private final Queue<Entry> entries = new ArrayDeque<>();
@@ -48,8 +50,8 @@ final class PrefetchBuffer {
     private MqException failure;
 
     /** @param wakeLoop makes the event loop ask for {@link #takeCredit} and {@link #pendingDrain}; must not block */
-    PrefetchBuffer(int messagesMax, long bytesMax, Runnable wakeLoop) {
-        this.messagesMax = bytesMax == 0 ? 0 : messagesMax;
+    PrefetchBuffer(int messagesMin, int messagesMax, long bytesMax, Runnable wakeLoop) {
+        this.window = bytesMax == 0 || messagesMin == 0 ? new PrefetchWindow(0, 0) : new PrefetchWindow(messagesMin, messagesMax);
         // The server sends nothing without byte credit, and refuses credit that overflows.
         this.bytesMax = Math.max(1, Math.min(bytesMax, Long.MAX_VALUE / 4));
         this.wakeLoop = wakeLoop;
@@ -77,7 +79,8 @@ final class PrefetchBuffer {
         }
         Entry oldest = entries.remove();
         bytes -= oldest.bytes;
-        setDemand(messagesMax > 0);
+        window.countPoll();
+        setDemand(window.size() > 0);
         return oldest.lease;
     }
 
@@ -99,9 +102,12 @@ final class PrefetchBuffer {
         }
     }
 
-    /** Credit is granted half a window at a time, to save requests. */
+    /**
+     * Credit is granted in portions, to save requests. The rest of the window keeps the application busy while the
+     * server stores the next leases.
+     */
     private boolean isCreditDue() {
-        return hasDemand && (entries.size() + creditMessages <= messagesMax / 2 || bytes + creditBytes <= bytesMax / 2);
+        return hasDemand && (entries.size() + creditMessages <= window.size() / 2 || bytes + creditBytes <= bytesMax * 3 / 4);
     }
 
     /** Returns the credit to send now, or null if none is due. */
@@ -110,11 +116,20 @@ final class PrefetchBuffer {
         if (!isCreditDue()) {
             return null;
         }
-        long moreMessages = Math.max(0, Math.max(1, messagesMax) - entries.size() - creditMessages);
+        long moreMessages = Math.max(0, Math.max(1, window.size()) - entries.size() - creditMessages);
         long moreBytes = Math.max(0, bytesMax - bytes - creditBytes);
         creditMessages += moreMessages;
         creditBytes += moreBytes;
         return Credit.newBuilder().setMessages(moreMessages).setBytes(moreBytes).build();
+    }
+
+    synchronized boolean isMeasuring() {
+        return window.isMeasuring();
+    }
+
+    /** Ends a period of the window. Returns whether the messages and credit exceed what the receiver may keep. */
+    synchronized boolean endPeriod() {
+        return entries.size() + creditMessages > window.endPeriod();
     }
 
     synchronized void useCredit(int messages, long usedBytes) {
@@ -126,15 +141,18 @@ final class PrefetchBuffer {
         return creditMessages > 0;
     }
 
-    /** Adds a message, and returns whether that made the buffer non-empty. */
-    synchronized boolean add(Lease lease, int size) {
-        if (suspensions > 0 || isStopped) {
+    /** Adds messages, and returns whether that made the buffer non-empty. */
+    synchronized boolean addAll(List<Lease> leases, IntUnaryOperator sizeAt) {
+        if (suspensions > 0 || isStopped || leases.isEmpty()) {
             return false;
         }
-        entries.add(new Entry(lease, size));
-        bytes += size;
+        for (int i = 0; i < leases.size(); i++) {
+            Entry entry = new Entry(leases.get(i), sizeAt.applyAsInt(i));
+            entries.add(entry);
+            bytes += entry.bytes;
+        }
         notifyAll();
-        return entries.size() == 1;
+        return entries.size() == leases.size();
     }
 
     /** Returns whether a poll would return or throw without waiting. */
@@ -161,7 +179,7 @@ final class PrefetchBuffer {
         creditBytes = 0;
         if (drain > drainsCompleted && suspensions == 0) {
             drainsCompleted = drain;
-            hasDemand &= messagesMax > 0 || drainsRequested > drain || hasNewDemand;
+            hasDemand &= window.size() > 0 || drainsRequested > drain || hasNewDemand;
             notifyAll();
         }
     }

@@ -3,6 +3,7 @@ package io.mq.client.internal.worker;
 import io.mq.client.DeliveryState;
 import io.mq.client.LeasedMessage;
 import io.mq.client.MqException;
+import io.mq.client.QueueReceiver;
 import io.mq.client.ReceiverConfig;
 import io.mq.client.SettleException;
 import io.mq.client.internal.connection.ClientLoop;
@@ -16,14 +17,17 @@ import io.mq.proto.Credit;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 
 /**
- * The session of a {@link io.mq.client.QueueReceiver}, from which the application pulls messages.
+ * The session of a {@link QueueReceiver}, from which the application pulls messages.
  *
  * <p>After a rollback, a lost lease or a reconnect, the prefetched messages may be out of order or no longer leased.
  * The session then <em>rewinds</em>: it drains its credit, releases all that it has not delivered, and grants new
@@ -33,6 +37,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ReceiverSession extends WorkerSession {
 
+    private static final Logger LOG = System.getLogger(QueueReceiver.class.getName());
+
     /** How long a poll waits for the server's confirmation after its own timeout has passed. */
     private static final Duration DRAIN_GRACE = Duration.ofSeconds(1);
 
@@ -40,6 +46,7 @@ public final class ReceiverSession extends WorkerSession {
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMillis(500);
 
     private final PrefetchBuffer buffer;
+    private final LingeringAcks lingeringAcks;
     private final Settlement redelivery;
     private final boolean hasSelector;
 
@@ -49,6 +56,9 @@ public final class ReceiverSession extends WorkerSession {
     private volatile Runnable onAvailable = () -> {};
     private boolean isRewinding;
     private boolean isDraining;
+
+    /** Ends the current period of the {@link PrefetchWindow}. Null while the application polls nothing. */
+    private ClientLoop.Timer period;
 
     /** The number of pauses after refused commits that are in progress. */
     private int pauses;
@@ -66,8 +76,10 @@ public final class ReceiverSession extends WorkerSession {
         super(init(config), connection);
         this.buffer = new PrefetchBuffer(
                 config.prefetch(),
+                config.prefetchMax(),
                 config.prefetchBytes(),
                 () -> connection.loop().later(this::advance));
+        this.lingeringAcks = new LingeringAcks(connection.loop(), () -> onLoop(() -> {}));
         this.hasSelector = !config.selector().isEmpty();
         this.redelivery = SettleException.nack(config.redeliveryDelay(), "rolled back or not acknowledged")
                 .settlement();
@@ -123,34 +135,44 @@ public final class ReceiverSession extends WorkerSession {
         return settle(polled, Lease.ACK);
     }
 
+    /** Like {@link #ack}, but waits briefly for further acks, which then share the future. */
+    public CompletableFuture<Void> ackLazily(Lease polled) {
+        return ended.isDone() ? ack(List.of(polled)) : lingeringAcks.add(polled);
+    }
+
+    private void flushAcks() {
+        lingeringAcks.flush((batch, stored) -> settle(batch, Lease.ACK, stored));
+    }
+
     /** Returns a future that completes on the event loop, when the server has answered for all the leases. */
     public CompletableFuture<Void> settle(List<Lease> polled, Settlement settlement) {
         requireOwn(polled);
-        if (ended.isDone() && !polled.isEmpty()) {
+        if (polled.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (ended.isDone()) {
             // The event loop may have stopped.
             return CompletableFuture.failedFuture(Errors.alreadySettled(polled.get(0).message));
         }
-        List<CompletableFuture<Void>> results =
-                polled.stream().map(lease -> new CompletableFuture<Void>()).toList();
-        Runnable task = () -> {
-            for (int i = 0; i < polled.size(); i++) {
-                settle(polled.get(i), settlement, results.get(i));
-            }
-        };
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        Runnable task = () -> settle(polled, settlement, answered);
         if (settlement.getAction() != Action.ACK && polled.stream().anyMatch(ReceiverSession::hasKey)) {
             rewind(task);
         } else {
             onLoop(task);
         }
-        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new));
+        return answered;
     }
 
-    private void settle(Lease lease, Settlement settlement, CompletableFuture<Void> result) {
-        if (leases.isUnsettled(lease)) {
-            lease.result = result;
-            leases.settle(lease, settlement);
-        } else {
-            result.completeExceptionally(Errors.alreadySettled(lease.message));
+    private void settle(List<Lease> polled, Settlement settlement, CompletableFuture<Void> answered) {
+        SharedResult result = new SharedResult(answered, polled.size());
+        for (Lease lease : polled) {
+            if (leases.isUnsettled(lease)) {
+                lease.result = result;
+                leases.settle(lease, settlement);
+            } else {
+                result.answered(Errors.alreadySettled(lease.message));
+            }
         }
     }
 
@@ -191,8 +213,10 @@ public final class ReceiverSession extends WorkerSession {
         });
     }
 
+    /** Earlier acks go first, so that a nack or a close cannot overtake them. */
     private void onLoop(Runnable task) {
         connection.loop().later(() -> {
+            flushAcks();
             task.run();
             advance();
         });
@@ -277,15 +301,21 @@ public final class ReceiverSession extends WorkerSession {
         if (isRewinding) {
             leases.dropAllUnstarted();
         } else {
-            for (int i = 0; i < arrived.size(); i++) {
-                hasBecomeReady |=
-                        buffer.add(arrived.get(i), response.getMessages(i).getSerializedSize());
-            }
+            hasBecomeReady = buffer.addAll(arrived, sizesOf(response));
         }
         buffer.useCredit(arrived.size(), response.getCreditBytes());
         if (hasBecomeReady) {
             onAvailable.run();
         }
+    }
+
+    /** Divides the size of the keys and headers evenly, because measuring each message would encode its headers. */
+    private static IntUnaryOperator sizesOf(ReceiveResponse response) {
+        long payloads = response.getMessagesList().stream()
+                .mapToLong(message -> message.getPayload().size())
+                .sum();
+        int share = (int) (Math.max(0, response.getCreditBytes() - payloads) / Math.max(1, response.getMessagesCount()));
+        return index -> response.getMessages(index).getPayload().size() + share;
     }
 
     @Override
@@ -303,10 +333,8 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onSettled(Lease lease, DeliveryState state, MqException failure) {
-        if (lease.result != null && failure == null) {
-            lease.result.complete(null);
-        } else if (lease.result != null) {
-            lease.result.completeExceptionally(failure);
+        if (lease.result != null) {
+            lease.result.answered(failure);
         }
     }
 
@@ -347,10 +375,31 @@ public final class ReceiverSession extends WorkerSession {
         Credit credit = buffer.takeCredit();
         if (credit != null) {
             call.send(credit);
+            startPeriod();
+        }
+        if (credit != null || requested > 0) {
+            // The acks can share the fsync of the new leases, and may unblock messages that a drain must find.
+            flushAcks();
+            leases.settler().send(call);
         }
         if (requested > 0) {
             startDrain(call, requested);
         }
+    }
+
+    /** An application that has slowed down or stalled must not keep the messages and credit of a grown window. */
+    private void startPeriod() {
+        if (period != null || !buffer.isMeasuring() || stream.isClosed()) {
+            return;
+        }
+        period = connection.loop().after(PrefetchWindow.PERIOD, () -> {
+            period = null;
+            if (buffer.endPeriod()) {
+                LOG.log(Level.DEBUG, "A receiver of group {0} has slowed down, and reduces its prefetch", group());
+                rewind(() -> {});
+            }
+            startPeriod();
+        });
     }
 
     private void startDrain(ConsumeCall call, long request) {
@@ -378,6 +427,10 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onShutDown(MqException why) {
+        flushAcks();
+        if (period != null) {
+            period.cancel();
+        }
         if (closeTimeout != null) {
             closeTimeout.cancel();
         }

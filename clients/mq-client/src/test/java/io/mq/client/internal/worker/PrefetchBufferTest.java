@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class PrefetchBufferTest {
-    private final PrefetchBuffer withoutPrefetch = new PrefetchBuffer(0, 1000, () -> {});
+    private final PrefetchBuffer withoutPrefetch = new PrefetchBuffer(0, 0, 1000, () -> {});
 
     @Test
     void drainEndsOnlyTheDemandOfEarlierPolls() {

@@ -16,6 +16,7 @@ public enum Option {
     ALLOW_PLAIN_TEXT_SIGN_IN("allowPlainTextSignIn", false),
     CLIENT_ID("clientId"),
     PREFETCH("prefetch", 100, 0, 100_000),
+    BLOCK_ON_ACKNOWLEDGE("blockOnAcknowledge", true),
     REDELIVERY_DELAY_MILLIS("redeliveryDelayMillis", 0, 0, Integer.MAX_VALUE),
     TRANSACTION_BYTES_MAX("transactionBytesMax", 8 << 20, 1 << 10, 128 << 20),
     AUTO_CREATE("autoCreate", true),

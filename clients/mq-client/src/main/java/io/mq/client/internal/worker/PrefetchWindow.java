@@ -1,0 +1,48 @@
+package io.mq.client.internal.worker;
+
+import java.time.Duration;
+
+/**
+ * The number of messages that a receiver leases ahead. It follows the application's rate, so that a fast application
+ * does not wait for leases to be stored, and a slow one leaves the messages to others.
+ *
+ * <p>Not thread-safe.
+ */
+final class PrefetchWindow {
+
+    /** The period over which the rate is measured. It is longer than a typical commit or garbage collection. */
+    static final Duration PERIOD = Duration.ofMillis(500);
+
+    /** A window holds 125 ms of work, so the rate must fall to a quarter before messages are returned. */
+    private static final int WINDOWS_PER_PERIOD = 4;
+
+    private final int min;
+    private final int max;
+    private long polled;
+    private long polledInLastPeriod;
+
+    PrefetchWindow(int min, int max) {
+        this.min = min;
+        this.max = max;
+    }
+
+    int size() {
+        return (int) Math.max(min, Math.min(max, Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD));
+    }
+
+    void countPoll() {
+        polled++;
+    }
+
+    /** Returns whether {@link #endPeriod} has anything to do. An idle receiver thus needs no timer. */
+    boolean isMeasuring() {
+        return min < max && polled + polledInLastPeriod > 0;
+    }
+
+    /** Starts a new period, and returns the number of prefetched messages that the receiver may keep. */
+    long endPeriod() {
+        polledInLastPeriod = polled;
+        polled = 0;
+        return Math.max(min, polledInLastPeriod);
+    }
+}
