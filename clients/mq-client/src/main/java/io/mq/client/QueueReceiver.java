@@ -175,6 +175,21 @@ public final class QueueReceiver implements AutoCloseable {
         await(session.close());
     }
 
+    /**
+     * Undoes {@link #close}, and returns true, if polled messages are still unsettled.
+     *
+     * @hidden for internal use only
+     */
+    public boolean tryReopen() {
+        try {
+            return Waiting.uninterruptibly(session.tryReopen(), connection.deadline(), "reopen");
+        } catch (MqException e) {
+            // The event loop may still reopen the receiver.
+            CompletableFuture<Void> unused = session.close();
+            throw e;
+        }
+    }
+
     /** Closes the receivers concurrently, and nacks their unsettled messages. */
     static void closeAll(List<QueueReceiver> receivers) {
         if (!receivers.isEmpty()) {

@@ -164,6 +164,17 @@ public final class Transaction implements AutoCloseable {
         }
     }
 
+    /** Returns whether both objects stand for the same transaction or XA branch. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Transaction that && pending.equals(that.pending);
+    }
+
+    @Override
+    public int hashCode() {
+        return pending.hashCode();
+    }
+
     private void requireLocal() {
         if (isBranch) {
             throw new IllegalStateException("this is an XA branch; complete it through the transaction manager");

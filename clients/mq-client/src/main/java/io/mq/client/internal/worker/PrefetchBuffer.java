@@ -201,6 +201,14 @@ final class PrefetchBuffer {
         suspensions--;
     }
 
+    /** Undoes a {@link #stop} without a failure. */
+    synchronized void restart() {
+        isStopped = false;
+        hasDemand = false;
+        drainsCompleted = drainsRequested;
+        window.deferPrefetch();
+    }
+
     /** Ends all polls. They throw {@code why}, unless it is null. Returns false if the buffer was already stopped. */
     synchronized boolean stop(MqException why) {
         if (isStopped) {

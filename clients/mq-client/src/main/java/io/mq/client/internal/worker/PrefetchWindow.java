@@ -20,18 +20,28 @@ final class PrefetchWindow {
     private final int max;
     private long polled;
     private long polledInLastPeriod;
+    private int pollsUntilPrefetch;
 
     PrefetchWindow(int min, int max) {
         this.min = min;
         this.max = max;
     }
 
+    /** Leases nothing ahead until the application has shown that it takes more than one message. */
+    void deferPrefetch() {
+        pollsUntilPrefetch = 2;
+    }
+
     int size() {
+        if (pollsUntilPrefetch > 0) {
+            return 0;
+        }
         return (int) Math.max(min, Math.min(max, Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD));
     }
 
     void countPoll() {
         polled++;
+        pollsUntilPrefetch = Math.max(0, pollsUntilPrefetch - 1);
     }
 
     /** Returns whether {@link #endPeriod} has anything to do. An idle receiver thus needs no timer. */

@@ -236,6 +236,24 @@ public final class ReceiverSession extends WorkerSession {
         return closed;
     }
 
+    /** Undoes {@link #close} if polled messages are still unsettled. The future tells whether it did. */
+    public CompletableFuture<Boolean> tryReopen() {
+        if (ended.isDone()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> reopened = new CompletableFuture<>();
+        onLoop(() -> {
+            boolean isLingering = closing && closeTimeout == null && !stream.isClosed();
+            if (isLingering) {
+                closing = false;
+                onAvailable = () -> {};
+                buffer.restart();
+            }
+            reopened.complete(isLingering);
+        });
+        return reopened;
+    }
+
     /** Like {@link #close}, but also nacks the messages that were polled. */
     public CompletableFuture<Void> closeAndNack() {
         stopPolls(null);

@@ -65,12 +65,16 @@ public final class Acknowledgements {
 
     /** Returns true if the current transaction has already received the message, and has taken over its new lease. */
     boolean tryReplaceLease(LeasedMessage message) {
+        Optional<Transaction> current = findTransaction();
+        return current.isPresent() && current.get().tryReplaceLease(message);
+    }
+
+    /** Returns the current transaction, unless it has failed. A delivery reports that failure. */
+    Optional<Transaction> findTransaction() {
         try {
-            Optional<Transaction> current = transaction.get();
-            return current.isPresent() && current.get().tryReplaceLease(message);
+            return transaction.get();
         } catch (IllegalStateException | MqException ended) {
-            // The delivery reports this failure, and returns the message.
-            return false;
+            return Optional.empty();
         }
     }
 

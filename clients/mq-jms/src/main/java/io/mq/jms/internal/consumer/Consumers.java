@@ -9,6 +9,7 @@ import io.mq.jms.internal.destination.Subscription;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +40,9 @@ public final class Consumers {
 
     public MqConsumer create(Destination destination, String selector, Subscription subscription) throws JMSException {
         String condition = selector == null || selector.isBlank() ? "" : selector;
-        Source source = scope.sources().open(MqDestination.from(destination), condition, subscription);
+        MqDestination from = MqDestination.from(destination);
+        Optional<Source> reopened = ClosedConsumers.takeOver(this, from, condition);
+        Source source = reopened.isPresent() ? reopened.get() : scope.sources().open(from, condition, subscription);
         MqConsumer consumer =
                 new MqConsumer(this, source, condition.isEmpty() ? null : condition, subscription.noLocal());
         consumers.add(consumer);

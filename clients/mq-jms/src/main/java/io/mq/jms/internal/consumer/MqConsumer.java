@@ -48,6 +48,11 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
     /** The session's resumption count when a transaction last refused a message. Confined to the listener thread. */
     private long pausedAt = -1;
 
+    private final Object sourceLock = new Object();
+
+    /** Whether another consumer has taken over the source. Guarded by {@link #sourceLock}. */
+    private boolean hasSuccessor;
+
     private interface Handover<T> {
         T apply(Delivery delivery) throws JMSException;
     }
@@ -322,9 +327,28 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
     @Override
     public void close() {
         endDeliveries();
-        isClosed = true;
-        reader.releaseAll();
-        source.close();
-        var unused = source.receiver().ended().whenComplete((nothing, failure) -> session.remove(this));
+        synchronized (sourceLock) {
+            if (hasSuccessor) {
+                return;
+            }
+            boolean wasOpen = !isClosed;
+            isClosed = true;
+            reader.releaseAll();
+            source.close();
+            if (wasOpen) {
+                ClosedConsumers.add(session, this, source, selector == null ? "" : selector);
+            }
+        }
+    }
+
+    /** Reopens the source of this closed consumer for a new consumer of the given session. */
+    boolean tryPassSourceTo(Consumers next) throws JMSException {
+        synchronized (sourceLock) {
+            if (hasSuccessor) {
+                return false;
+            }
+            hasSuccessor = next.scope.sources().tryReopen(source);
+            return hasSuccessor;
+        }
     }
 }

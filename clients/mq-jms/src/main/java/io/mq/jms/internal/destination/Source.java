@@ -35,6 +35,11 @@ public final class Source {
         return isOpen.get();
     }
 
+    boolean tryReopen() {
+        isOpen.set(receiver.tryReopen());
+        return isOpen();
+    }
+
     /** Returns the prefetched messages. Those that were delivered can still be acknowledged. */
     public void close() {
         receiver.close();

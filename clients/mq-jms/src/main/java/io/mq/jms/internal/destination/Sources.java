@@ -121,6 +121,16 @@ public final class Sources implements TemporaryOwner {
         }
     }
 
+    /** Attaches a consumer to a closed source of any connection. Only a queue's source can be reopened. */
+    public boolean tryReopen(Source source) throws JMSException {
+        requireConsumable(source.destination());
+        boolean isReopened = source.destination() instanceof Queue && JmsErrors.call(source::tryReopen);
+        if (isReopened && !active.contains(source)) {
+            track(source);
+        }
+        return isReopened;
+    }
+
     private String withoutLocal(String selector) {
         String remote =
                 "(\"%1$s\" IS NULL OR \"%1$s\" <> '%2$s')".formatted(ConnectionScope.ORIGIN_HEADER, scope.origin());
