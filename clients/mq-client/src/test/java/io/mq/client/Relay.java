@@ -75,7 +75,7 @@ public final class Relay implements AutoCloseable {
     }
 
     /** Drops all responses until the next {@link #cut}. */
-    void dropResponses() {
+    public void dropResponses() {
         dropsResponses = true;
     }
 

@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 /** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
 public final class Membership extends Member {
     /**
-     * The maximum size of one batch for a stream. It is small because a batch stays in memory until it is written to
-     * the socket, and many streams may have such a batch at once.
+     * The size limit of a batch, unless the worker asks for more. It is small because a batch stays in memory until it
+     * is written to the socket, and many streams may have such a batch at once.
      */
     private static final int BYTES_MAX = 128 << 10;
 
@@ -245,7 +245,8 @@ public final class Membership extends Member {
                 && request.selection().hasKeyAffinity()
                 && isExemptFromIsolation(held, suspects.stream().anyMatch(Suspect::isLastAttempt));
         hasCredit = isExempt || isolated > 0;
-        return new MemberCredit(this, isExempt ? capacity : isolated, BYTES_MAX, held, true);
+        int bytes = Math.max(BYTES_MAX, worker.availableBytes());
+        return new MemberCredit(this, isExempt ? capacity : isolated, bytes, held, true);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.mq.core.queue;
 
 import io.mq.batch.Record;
-import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead;
 import io.mq.core.backlog.Lookahead.Entry;
@@ -70,7 +69,7 @@ final class SelectionScan {
         ReadResult<QueuedRecord> message = records.computeIfAbsent(
                 entry.content(),
                 place -> content(entry).map(record -> {
-                    readBytes += RecordCodec.weightOf(record) + RECORD_HEAP_BYTES;
+                    readBytes += record.heapBytes() + RECORD_HEAP_BYTES;
                     return new QueuedRecord(
                             topic,
                             backlog.id().partition().partition(),

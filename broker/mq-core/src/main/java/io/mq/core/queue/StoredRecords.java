@@ -219,7 +219,7 @@ final class StoredRecords {
         }
         ByteBuffer encoded = found.get().encoded();
         int size = encoded.remaining();
-        Optional<Record> record = batch.records.decode(
+        Optional<Record> record = batch.records.decodeLazily(
                 isDetached ? new OffsetRecord(place.offset(), Slices.detach(encoded, size)) : found.get());
         return record.isEmpty()
                 ? new ReadResult.NoRecord<>()

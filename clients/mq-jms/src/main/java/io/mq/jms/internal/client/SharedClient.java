@@ -33,6 +33,7 @@ public final class SharedClient {
     private static final Set<Option> PER_CONNECTION = EnumSet.of(
             Option.CLIENT_ID,
             Option.PREFETCH,
+            Option.BLOCK_ON_ACKNOWLEDGE,
             Option.AUTO_CREATE,
             Option.MAX_ATTEMPTS,
             Option.REDELIVERY_DELAY_MILLIS,

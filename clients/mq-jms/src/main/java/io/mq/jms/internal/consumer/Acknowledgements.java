@@ -9,8 +9,6 @@ import io.mq.jms.internal.client.JmsErrors;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,13 +22,11 @@ import java.util.concurrent.TimeoutException;
 
 /** Applies a session's transaction or acknowledgement mode to the messages that it delivers. Thread-safe. */
 public final class Acknowledgements {
-    private static final Logger LOG = System.getLogger(Acknowledgements.class.getName());
-
     private final int mode;
     private final CurrentTransaction transaction;
     private final Duration timeout;
     private Map<QueueReceiver, List<LeasedMessage>> unacknowledged = new HashMap<>();
-    private volatile CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
+    private final UnconfirmedAcks background;
 
     /** The acknowledgements for which {@link #acknowledge} stopped waiting. Its next call reports their result. */
     private volatile CompletableFuture<?> unconfirmed = CompletableFuture.completedFuture(null);
@@ -38,10 +34,11 @@ public final class Acknowledgements {
     private volatile boolean isClosed;
 
     /** The mode applies while there is no transaction. */
-    public Acknowledgements(int mode, CurrentTransaction transaction, Duration timeout) {
+    public Acknowledgements(int mode, CurrentTransaction transaction, Duration timeout, boolean blocks) {
         this.mode = mode;
         this.transaction = transaction;
         this.timeout = timeout;
+        this.background = new UnconfirmedAcks(mode == Session.DUPS_OK_ACKNOWLEDGE || !blocks);
     }
 
     boolean isAutomatic() {
@@ -52,10 +49,10 @@ public final class Acknowledgements {
 
     /**
      * Returns what the next delivery must wait for. With {@code AUTO_ACKNOWLEDGE} that is the previous acknowledgement,
-     * so that a crash repeats at most one consumed message.
+     * so that a crash repeats at most one consumed message. Lazy acknowledgements delay it only at their limit.
      */
     CompletableFuture<?> previous() {
-        return previous;
+        return background.room();
     }
 
     /** See {@link CurrentTransaction#pin}. */
@@ -99,15 +96,7 @@ public final class Acknowledgements {
             recover();
             return;
         }
-        takeAll().forEach((receiver, messages) -> {
-            CompletableFuture<?> stored = receiver.ackAsync(messages).exceptionally(failure -> {
-                LOG.log(Level.WARNING, "{0} may be redelivered: {1}", messages, failure.getMessage());
-                return null;
-            });
-            if (mode == Session.AUTO_ACKNOWLEDGE) {
-                previous = stored;
-            }
-        });
+        takeAll().forEach(background::send);
     }
 
     /** Implements {@link Message#acknowledge}. */
@@ -116,6 +105,10 @@ public final class Acknowledgements {
             throw JmsErrors.closed("session");
         }
         if (mode != Session.CLIENT_ACKNOWLEDGE) {
+            return;
+        }
+        if (background.isLazy()) {
+            takeAll().forEach(background::send);
             return;
         }
         List<CompletableFuture<?>> acks = new ArrayList<>(List.of(unconfirmed));

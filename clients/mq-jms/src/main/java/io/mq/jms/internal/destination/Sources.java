@@ -159,8 +159,10 @@ public final class Sources implements TemporaryOwner {
     private QueueReceiver receiver(String group, String topic, String selector, Claim claim) throws JMSException {
         ReceiverConfig.Builder config = ReceiverConfig.group(group, topic)
                 .priorityOrder(true)
-                .prefetch(scope.options().number(Option.PREFETCH))
                 .redeliveryDelay(scope.options().millis(Option.REDELIVERY_DELAY_MILLIS));
+        if (scope.options().values().containsKey(Option.PREFETCH)) {
+            config.prefetch(scope.options().number(Option.PREFETCH));
+        }
         if (!selector.isEmpty()) {
             config.selector(strict(selector));
         }

@@ -5,6 +5,7 @@ import io.mq.client.Transaction;
 import io.mq.jms.MqDestination;
 import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
+import io.mq.jms.internal.client.Option;
 import io.mq.jms.internal.consumer.Acknowledgements;
 import io.mq.jms.internal.consumer.Consumers;
 import io.mq.jms.internal.consumer.MqConsumer;
@@ -57,8 +58,10 @@ public class MqSession extends SessionFactories implements ProviderSession {
             }
         };
         sender = new Sender(scope, current);
+        // The commit of an XA branch must not overtake earlier acknowledgements in the same message group.
+        boolean blocks = scope.options().flag(Option.BLOCK_ON_ACKNOWLEDGE) || this instanceof MqXaSession;
         acknowledgements =
-                new Acknowledgements(mode, current, scope.options().retryTimeout());
+                new Acknowledgements(mode, current, scope.options().retryTimeout(), blocks);
         consumers = new Consumers(scope, acknowledgements);
     }
 
