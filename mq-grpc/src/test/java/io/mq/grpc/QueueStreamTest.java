@@ -132,7 +132,8 @@ class QueueStreamTest {
         work.send(ConsumeRequest.newBuilder()
                 .setCredit(Credit.newBuilder().setMessages(1000).setBytes(2_000_000))
                 .build());
-        work.send(ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
+        work.send(
+                ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
         List<Long> sizes = new ArrayList<>();
         for (ConsumeResponse response = work.next(); !response.hasDrained(); response = work.next()) {
             sizes.add(response.getLeased().getCreditBytes());

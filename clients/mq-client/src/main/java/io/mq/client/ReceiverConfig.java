@@ -29,7 +29,9 @@ public record ReceiverConfig(
         Objects.requireNonNull(selector, "selector");
         require(!group.isEmpty(), "the group name is empty; a receiver requires a group");
         require(prefetch >= 0, "prefetch is %d, expected 0 or more".formatted(prefetch));
-        require(prefetchMax >= prefetch, "prefetchMax is %d, expected at least the prefetch of %d".formatted(prefetchMax, prefetch));
+        require(
+                prefetchMax >= prefetch,
+                "prefetchMax is %d, expected at least the prefetch of %d".formatted(prefetchMax, prefetch));
         require(prefetchBytes >= 0, "prefetchBytes is %d, expected 0 or more".formatted(prefetchBytes));
         require(!redeliveryDelay.isNegative(), "redeliveryDelay is %s, expected 0 or more".formatted(redeliveryDelay));
     }
@@ -46,7 +48,18 @@ public record ReceiverConfig(
             String selector,
             boolean priorityOrder,
             Duration redeliveryDelay) {
-        this(group, topic, consumerId, start, prefetch, prefetchBytes, lease, selector, priorityOrder, redeliveryDelay, prefetch);
+        this(
+                group,
+                topic,
+                consumerId,
+                start,
+                prefetch,
+                prefetchBytes,
+                lease,
+                selector,
+                priorityOrder,
+                redeliveryDelay,
+                prefetch);
     }
 
     /** Returns a builder for a receiver that reads the topic as a member of the queue group, and creates the group. */

@@ -76,8 +76,8 @@ class TransactionTest extends WithRealBroker {
             first.ack(next(receiver));
             second.ack(next(receiver));
             relay.cut();
-            eventually(() -> assertThat(List.of(explain(0).state(), explain(1).state()))
-                    .containsOnly(DeliveryState.READY));
+            eventually(() ->
+                    assertThat(List.of(explain(0).state(), explain(1).state())).containsOnly(DeliveryState.READY));
             relay.resume();
             first.ack(next(receiver));
             CompletableFuture<Void> prefetched = new CompletableFuture<>();

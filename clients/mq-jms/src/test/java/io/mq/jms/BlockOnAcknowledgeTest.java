@@ -34,9 +34,14 @@ class BlockOnAcknowledgeTest {
         broker = new RealBroker(directory);
         broker.start();
         relay = new Relay(broker.port());
-        factory = new MqConnectionFactory("127.0.0.1:" + relay.port() + "?idleTimeoutMillis=0&blockOnAcknowledge=false");
+        factory =
+                new MqConnectionFactory("127.0.0.1:" + relay.port() + "?idleTimeoutMillis=0&blockOnAcknowledge=false");
         other = new MqConnectionFactory("127.0.0.1:" + broker.port() + "?idleTimeoutMillis=0").createContext();
-        other.createProducer().setProperty("JMSXGroupID", "k").send(ORDERS, "a").send(ORDERS, "b").send(ORDERS, "c");
+        other.createProducer()
+                .setProperty("JMSXGroupID", "k")
+                .send(ORDERS, "a")
+                .send(ORDERS, "b")
+                .send(ORDERS, "c");
     }
 
     @AfterEach

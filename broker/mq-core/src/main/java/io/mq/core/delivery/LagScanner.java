@@ -114,7 +114,9 @@ public final class LagScanner {
     }
 
     private long ttlMillis(PartitionId partition) {
-        return state.topic(partition.topicId()).map(topic -> Expiry.of(topic, 0)).orElse(Expiry.NEVER);
+        return state.topic(partition.topicId())
+                .map(topic -> Expiry.of(topic, 0))
+                .orElse(Expiry.NEVER);
     }
 
     private Optional<Gap> find(GroupOffset.Key key, long next) {

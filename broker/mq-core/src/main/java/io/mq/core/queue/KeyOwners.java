@@ -45,7 +45,8 @@ final class KeyOwners {
 
     KeyAffinity affinityOf(Member member, int newKeysMax) {
         return new KeyAffinity(
-                ready -> isNew(ready) || ownersOldestFirst.get(ready.key()).member.equals(member),
+                ready -> isNew(ready)
+                        || ownersOldestFirst.get(ready.key()).member.equals(member),
                 this::isNew,
                 newKeysMax);
     }

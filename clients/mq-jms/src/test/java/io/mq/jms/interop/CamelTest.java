@@ -57,7 +57,7 @@ class CamelTest {
     void eachOutstandingRequestGetsItsOwnReply(int count, String options) throws Exception {
         MqConnectionFactory factory = new MqConnectionFactory("127.0.0.1:" + broker.port());
         CamelContext camel = new DefaultCamelContext();
- try {
+        try {
             camel.addComponent("jms", JmsComponent.jmsComponentAutoAcknowledge(factory));
             camel.start();
             Endpoint endpoint = camel.getEndpoint("jms:queue:requests?requestTimeout=500000&" + options);
@@ -76,8 +76,8 @@ class CamelTest {
                 assertThat(exchanges.get(i).get().getMessage().getBody()).isEqualTo("re: request " + i);
             }
         } finally {
- camel.stop();
-}
+            camel.stop();
+        }
     }
 
     private static void replyToAll(MqConnectionFactory factory, int count) throws JMSException {

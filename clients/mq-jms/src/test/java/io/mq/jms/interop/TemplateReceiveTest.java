@@ -58,7 +58,9 @@ class TemplateReceiveTest {
     private void send(int count, IntFunction<String> groups) {
         try (JMSContext context = factory.createContext(Session.SESSION_TRANSACTED)) {
             for (int i = 0; i < count; i++) {
-                context.createProducer().setProperty("JMSXGroupID", groups.apply(i)).send(queue, "m" + i);
+                context.createProducer()
+                        .setProperty("JMSXGroupID", groups.apply(i))
+                        .send(queue, "m" + i);
             }
             context.commit();
         }

@@ -61,7 +61,8 @@ final class Artemis {
         ClassLoader loader = clientLoader(libraries);
         String address = "tcp://127.0.0.1:" + port;
         ConnectionFactory nonBlocking = factory(loader, Provider.url(address, false, options));
-        return new Provider(factory(loader, Provider.url(address, true, options)), nonBlocking, (XAConnectionFactory) nonBlocking);
+        return new Provider(
+                factory(loader, Provider.url(address, true, options)), nonBlocking, (XAConnectionFactory) nonBlocking);
     }
 
     private static Path libraries() throws IOException {
@@ -74,9 +75,10 @@ final class Artemis {
 
     private static ConnectionFactory factory(ClassLoader loader, String url) throws IOException {
         try {
-            return (ConnectionFactory) loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
-                    .getConstructor(String.class)
-                    .newInstance(url);
+            return (ConnectionFactory)
+                    loader.loadClass("org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory")
+                            .getConstructor(String.class)
+                            .newInstance(url);
         } catch (ReflectiveOperationException e) {
             throw new IOException("cannot create Artemis' connection factory", e);
         }

@@ -111,7 +111,10 @@ public final class JmsCommand implements Callable<Integer> {
                     .endpoint()
                     .address();
             String url = Provider.url(address, false, mqOptions);
-            Provider mq = new Provider(new MqConnectionFactory(Provider.url(address, true, mqOptions)), new MqConnectionFactory(url), new MqXAConnectionFactory(url));
+            Provider mq = new Provider(
+                    new MqConnectionFactory(Provider.url(address, true, mqOptions)),
+                    new MqConnectionFactory(url),
+                    new MqXAConnectionFactory(url));
             compare(mq, artemis, 1, round -> "warm-up");
             results = compare(mq, artemis, rounds, round -> "round " + round);
         }

@@ -333,10 +333,13 @@ final class RetentionEnforcer {
     }
 
     private void advance(Target target, long newStart) {
-        submit(target, newStart, () -> target.shard
-                .journal()
-                .submit(new AdvanceLogStartCommand(target.id, newStart))
-                .thenApply(AdvanceLogStartCommand.Advanced::logStart));
+        submit(
+                target,
+                newStart,
+                () -> target.shard
+                        .journal()
+                        .submit(new AdvanceLogStartCommand(target.id, newStart))
+                        .thenApply(AdvanceLogStartCommand.Advanced::logStart));
     }
 
     /** @param command submits a command, and returns the log's new start offset */
@@ -345,7 +348,9 @@ final class RetentionEnforcer {
         Supplier<CompletableFuture<Optional<Deletion>>> deletion =
                 () -> command.get().thenApply(newStart -> {
                     target.shard.data().checkpointer().requestCheckpoint();
-                    return Optional.of(newStart).filter(start -> start > oldStart).map(target::before);
+                    return Optional.of(newStart)
+                            .filter(start -> start > oldStart)
+                            .map(target::before);
                 });
         task.start(target.item(true), () -> shards.deletions().trySubmitPartial(target.before(before), deletion));
     }

@@ -78,8 +78,8 @@ final class SettledOffsets {
         }
         // A group has no offset yet in a partition that was just added, and will read it from the start.
         return groups.stream()
-                .mapToLong(group ->
-                        state.offset(group, partition).map(firstNeeded).orElse(0L))
+                .mapToLong(
+                        group -> state.offset(group, partition).map(firstNeeded).orElse(0L))
                 .reduce(log.end(), Math::min);
     }
 

@@ -51,7 +51,9 @@ final class PrefetchBuffer {
 
     /** @param wakeLoop makes the event loop ask for {@link #takeCredit} and {@link #pendingDrain}; must not block */
     PrefetchBuffer(int messagesMin, int messagesMax, long bytesMax, Runnable wakeLoop) {
-        this.window = bytesMax == 0 || messagesMin == 0 ? new PrefetchWindow(0, 0) : new PrefetchWindow(messagesMin, messagesMax);
+        this.window = bytesMax == 0 || messagesMin == 0
+                ? new PrefetchWindow(0, 0)
+                : new PrefetchWindow(messagesMin, messagesMax);
         // The server sends nothing without byte credit, and refuses credit that overflows.
         this.bytesMax = Math.max(1, Math.min(bytesMax, Long.MAX_VALUE / 4));
         this.wakeLoop = wakeLoop;
@@ -107,7 +109,8 @@ final class PrefetchBuffer {
      * server stores the next leases.
      */
     private boolean isCreditDue() {
-        return hasDemand && (entries.size() + creditMessages <= window.size() / 2 || bytes + creditBytes <= bytesMax * 3 / 4);
+        return hasDemand
+                && (entries.size() + creditMessages <= window.size() / 2 || bytes + creditBytes <= bytesMax * 3 / 4);
     }
 
     /** Returns the credit to send now, or null if none is due. */

@@ -332,7 +332,8 @@ public final class ReceiverSession extends WorkerSession {
         long payloads = response.getMessagesList().stream()
                 .mapToLong(message -> message.getPayload().size())
                 .sum();
-        int share = (int) (Math.max(0, response.getCreditBytes() - payloads) / Math.max(1, response.getMessagesCount()));
+        int share =
+                (int) (Math.max(0, response.getCreditBytes() - payloads) / Math.max(1, response.getMessagesCount()));
         return index -> response.getMessages(index).getPayload().size() + share;
     }
 

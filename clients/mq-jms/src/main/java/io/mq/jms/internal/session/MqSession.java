@@ -60,8 +60,7 @@ public class MqSession extends SessionFactories implements ProviderSession {
         sender = new Sender(scope, current);
         // The commit of an XA branch must not overtake earlier acknowledgements in the same message group.
         boolean blocks = scope.options().flag(Option.BLOCK_ON_ACKNOWLEDGE) || this instanceof MqXaSession;
-        acknowledgements =
-                new Acknowledgements(mode, current, scope.options().retryTimeout(), blocks);
+        acknowledgements = new Acknowledgements(mode, current, scope.options().retryTimeout(), blocks);
         consumers = new Consumers(scope, acknowledgements);
     }
 
