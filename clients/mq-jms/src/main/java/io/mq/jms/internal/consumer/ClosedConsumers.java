@@ -22,7 +22,7 @@ final class ClosedConsumers {
     private record Closed(MqConsumer consumer, Consumers session, Optional<Transaction> transaction, String selector) {
         /** Atomikos starts its branch only in the receive call, so a consumer may be created outside the transaction. */
         boolean isContinuedBy(Consumers nextSession, Optional<Transaction> nextTransaction) {
-            return transaction.isPresent() && nextTransaction.isPresent()
+            return (transaction.isPresent() && nextTransaction.isPresent())
                     ? transaction.equals(nextTransaction)
                     : session.equals(nextSession);
         }

@@ -41,7 +41,7 @@ final class UnconfirmedAcks {
     }
 
     synchronized void add(CompletableFuture<?> batch, String topic) {
-        if (!batch.equals(lastBatch)) {
+        if (batch != lastBatch) {
             lastBatch = batch;
             lastAnswer = batch.exceptionally(failure -> {
                 LOG.log(Level.WARNING, "Messages from {0} may be redelivered: {1}", topic, failure.getMessage());
