@@ -212,7 +212,8 @@ class RouteTest {
     void switchesToNextServerWhenTheFirstIsCutOffFromTheLeader() {
         secondLeaderService.setLeader(third.address());
         try (Producer producer = client.producer(TOPIC)) {
-            await().until(() -> third.calls(PUBLISH) == 1);
+            // A stream that was abandoned at the second server may fence the new one, which then reconnects.
+            await().until(() -> third.calls(PUBLISH) >= 1);
             send(producer, 0, 10);
         }
         assertStored(10);
