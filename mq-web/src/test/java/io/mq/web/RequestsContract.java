@@ -571,10 +571,13 @@ public abstract class RequestsContract {
     }
 
     @Test
-    void headerValuesMayHaveAnyByteExceptCarriageReturnAndNul() throws IOException {
+    void headerValuesMayHaveAnyByteExceptLineBreaksAndNul() throws IOException {
         assertStatus(200, get(TOPIC, 200).with("Cookie: city=Köln", "User-Agent: 東京", "X-Note: a\177b"));
         assertStatus(400, get(TOPIC, 400).with("X-Note: a\rb"));
         assertStatus(400, get(TOPIC, 400).with("X-Note: a\0b"));
+        assertStatus(400, get(TOPIC, 400).with("X-Note: a\nX-Other: b"));
+        assertStatus(400, get(TOPIC, 400).with("Upgrade: a\nX-Other: b"));
+        assertStatus(200, get(TOPIC, 200).with("X-Folded: a\r\n b\r\n c", "X-Empty:"));
     }
 
     @Test

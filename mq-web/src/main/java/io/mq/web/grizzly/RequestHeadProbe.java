@@ -1,22 +1,34 @@
 package io.mq.web.grizzly;
 
 import io.mq.web.request.OtherApplications;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import org.glassfish.grizzly.Buffer;
 import org.glassfish.grizzly.Connection;
 import org.glassfish.grizzly.http.HttpHeader;
 import org.glassfish.grizzly.http.HttpProbe;
 import org.glassfish.grizzly.http.HttpRequestPacket;
-import org.glassfish.grizzly.http.util.DataChunk;
 import org.glassfish.grizzly.http.util.Header;
-import org.glassfish.grizzly.http.util.MimeHeaders;
 
 /** Handles an HTTP/1 request's headers as soon as they are parsed, before any filter sees the request. */
 final class RequestHeadProbe extends HttpProbe.Adapter {
+    /** The request line and headers with their line ends, for which Grizzly has no getter. */
+    private static final VarHandle HEAD_BYTES = findHeadBytes();
+
+    private static VarHandle findHeadBytes() {
+        try {
+            return MethodHandles.privateLookupIn(HttpHeader.class, MethodHandles.lookup())
+                    .findVarHandle(HttpHeader.class, "headerBuffer", Buffer.class);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("mq does not support this version of Payara", e);
+        }
+    }
 
     @Override
     @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onHeaderParseEvent(Connection connection, HttpHeader head, int size) {
         HttpRequestPacket request = (HttpRequestPacket) head;
-        requireSafeValues(request.getHeaders());
+        requireSafeLines((Buffer) HEAD_BYTES.get(head), size);
         declineUpgrade(request);
         if (request.isChunked() && request.requiresAcknowledgement()) {
             // Grizzly passes a chunked request to the filters only with its first chunk, which the client holds back.
@@ -26,15 +38,24 @@ final class RequestHeadProbe extends HttpProbe.Adapter {
     }
 
     /**
-     * Makes Grizzly respond with 400 to CR or NUL in a value (RFC 9110, 5.5). The launcher turns off Grizzly's own
-     * check, which also rejects non-ASCII bytes.
+     * Makes Grizzly respond with 400 to NUL, a bare CR or a bare LF in the headers (RFC 9110, 5.5), because a proxy may
+     * have split such lines differently. The launcher turns off Grizzly's own check, which also rejects non-ASCII bytes.
      */
-    private static void requireSafeValues(MimeHeaders headers) {
-        for (int i = 0; i < headers.size(); i++) {
-            DataChunk value = headers.getValue(i);
-            if (value.indexOf('\r', 0) >= 0 || value.indexOf('\0', 0) >= 0) {
-                throw new IllegalArgumentException("a header value contains CR or NUL");
+    private static void requireSafeLines(Buffer head, int size) {
+        boolean isInHeaders = false;
+        for (int i = 1; i < size - 1; i++) {
+            byte b = head.get(i);
+            boolean isSafe = switch (b) {
+                case 0 -> false;
+                case '\r' -> head.get(i + 1) == '\n';
+                // Grizzly joins a folded line in place, which can overwrite the CR.
+                case '\n' -> head.get(i - 1) == '\r' || head.get(i + 1) == ' ' || head.get(i + 1) == '\t';
+                default -> true;
+            };
+            if (isInHeaders && !isSafe) {
+                throw new IllegalArgumentException("a header contains NUL, or a bare CR or LF");
             }
+            isInHeaders |= b == '\n';
         }
     }
 
