@@ -25,10 +25,14 @@ final class SavedGroups {
     private static final class Bookmark {
         final String group;
         final long savedOffset;
+        final boolean isFilteredLogGroup;
         long restoredOffset;
 
-        Bookmark(String group, long savedOffset) {
-            this.group = group;
+        Bookmark(Json group, long savedOffset) {
+            this.group = group.text("name");
+            Json settings = group.object("settings");
+            this.isFilteredLogGroup = settings.text("ackMode").equals("LOG")
+                    && !settings.text("filter").isEmpty();
             this.savedOffset = savedOffset;
         }
     }
@@ -39,7 +43,7 @@ final class SavedGroups {
             for (Json place : group.objects("partitions")) {
                 byPartition
                         .computeIfAbsent((int) place.number("partition"), partition -> new ArrayList<>())
-                        .add(new Bookmark(group.text("name"), place.number("offset")));
+                        .add(new Bookmark(group, place.number("offset")));
             }
         }
     }
@@ -90,10 +94,10 @@ final class SavedGroups {
         return !byPartition.isEmpty();
     }
 
-    /** Returns whether a restored group starts at the partition's first message. */
+    /** Returns whether a restored group starts at the partition's first message. A filtered log group may skip it. */
     boolean needFirstMessage(int partition) {
         return byPartition.getOrDefault(partition, List.of()).stream()
-                .anyMatch(bookmark -> bookmark.restoredOffset == 0);
+                .anyMatch(bookmark -> bookmark.restoredOffset == 0 && !bookmark.isFilteredLogGroup);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.mq.cli.shell.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,5 +56,13 @@ class RestoredSettingsTest {
                 new RestoredSettings(saved, Json.empty(), notes::add).afterRestoring(TOPIC, Duration.ZERO, groups);
 
         assertThat(config.text("deleteSettled")).isEqualTo(isApplied);
+    }
+
+    @Test
+    void filteredLogGroupDoesNotProtectRestoredMessages() {
+        SavedGroups groups = new SavedGroups(List.of(json("'settings':{'ackMode':'LOG','filter':'a = 1'},'partitions':[{'offset':0}]")));
+        RestoredSettings settings = new RestoredSettings(json("'deleteSettled':true"), Json.empty(), notes::add);
+
+        assertThat(settings.afterRestoring(TOPIC, Duration.ZERO, groups)).isEqualTo(json("'deleteSettled':false"));
     }
 }
