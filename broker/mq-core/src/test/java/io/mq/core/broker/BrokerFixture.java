@@ -20,7 +20,9 @@ import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -147,6 +149,15 @@ public final class BrokerFixture implements AutoCloseable {
         close();
         replace(change.apply(store.load()));
         return start();
+    }
+
+    /** Restarts as if an older release had written the checkpoint. */
+    public Broker restartAtLevel(long level) throws IOException {
+        return restartWith(saved -> {
+            Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(saved.tables());
+            tables.put(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, level));
+            return new StateImage(saved.applied(), saved.nextTopicId(), tables);
+        });
     }
 
     public InMemoryCheckpointStore store() {

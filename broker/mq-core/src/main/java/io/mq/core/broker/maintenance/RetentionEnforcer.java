@@ -5,10 +5,8 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
-import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.LagScanner;
@@ -35,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -109,7 +106,7 @@ final class RetentionEnforcer {
     }
 
     private synchronized void enforce() {
-        SettledOffsets settled = new SettledOffsets(shards.state(), scanner);
+        SettledOffsets settled = new SettledOffsets(shards, scanner);
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
                 for (Topic topic : shard.state().catalog().topics()) {
@@ -143,7 +140,7 @@ final class RetentionEnforcer {
      */
     private void reviewHold() {
         List<Shard> held = new RetentionHold(shards).heldShards();
-        SettledOffsets settled = new SettledOffsets(shards.state(), scanner);
+        SettledOffsets settled = new SettledOffsets(shards, scanner);
         Optional<Topic> expiring = held.stream()
                 .flatMap(shard ->
                         shard.state().catalog().topics().stream().filter(topic -> isSavedByHold(shard, topic, settled)))
@@ -234,32 +231,17 @@ final class RetentionEnforcer {
 
     private void deleteSettled(Target target, SettledOffsets offsets) {
         PartitionId id = target.id;
-        DeleteSettledCommand command =
-                offsets.deletion(target.topic, id, target.log, shards.haveLevel(FeatureLevels.RELEASE_0_5));
+        DeleteSettledCommand command = offsets.deletion(target.topic, id, target.log);
         long settled = command.logStart();
         if (settled <= target.log.start()) {
             return;
         }
         List<Backlog> users = target.shard.state().backlogs().using(id);
         if (users.stream().noneMatch(backlog -> isRedrivingFrom(id, backlog))) {
-            submit(target, settled, () -> submitIfCurrent(target, command));
+            submit(target, settled, () -> offsets.submit(target.shard, target.log, command));
             // A record that is still needed, such as an edited dead message's original, must not keep all later ones.
             copies.copyBeforeRetention(id, settled, users, () -> {});
         }
-    }
-
-    /** The state machine checks the offsets, but not the filters, which are in the catalog's shard. */
-    private CompletableFuture<Long> submitIfCurrent(Target target, DeleteSettledCommand command) {
-        if (command.skips().isEmpty()) {
-            return target.shard.journal().submit(command);
-        }
-        long start = target.log.start();
-        Predicate<Skip> isCurrent =
-                skip -> scanner.skip(skip.group(), target.id, Math.max(start, skip.committed())) >= command.logStart();
-        return shards.caughtUp(List.of(shards.catalog()))
-                .thenCompose(upToDate -> command.skips().stream().allMatch(isCurrent)
-                        ? target.shard.journal().submit(command)
-                        : CompletableFuture.completedFuture(start));
     }
 
     private void release(Target target, long newStart) {

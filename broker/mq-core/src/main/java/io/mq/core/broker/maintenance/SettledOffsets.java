@@ -1,5 +1,8 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.delivery.LagScanner;
@@ -15,11 +18,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Finds how far all groups have settled, committed or filtered out the messages of topics with {@code delete_settled}. */
 final class SettledOffsets {
 
+    private final Shards shards;
     private final StateView state;
     private final LagScanner scanner;
 
@@ -27,13 +33,15 @@ final class SettledOffsets {
     private Map<Integer, List<String>> groupsByTopic;
 
     /** Creates an instance for one retention check. The state machine protects the groups that appear during it. */
-    SettledOffsets(StateView state, LagScanner scanner) {
-        this.state = state;
+    SettledOffsets(Shards shards, LagScanner scanner) {
+        this.shards = shards;
+        this.state = shards.state();
         this.scanner = scanner;
     }
 
     /** Returns the command that deletes what no group needs. Its start offset may lie before that of the log. */
-    DeleteSettledCommand deletion(Topic topic, PartitionId partition, SegmentLog log, boolean maySkip) {
+    DeleteSettledCommand deletion(Topic topic, PartitionId partition, SegmentLog log) {
+        boolean maySkip = shards.haveLevel(FeatureLevels.RELEASE_0_5);
         List<Skip> skips = new ArrayList<>();
         long settled = lowest(topic, partition, log, committed -> {
             if (!maySkip || !hasFixedFilter(committed.group()) || skips.size() == DeleteSettledCommand.SKIPS_MAX) {
@@ -44,6 +52,23 @@ final class SettledOffsets {
         });
         skips.removeIf(skip -> skip.committed() >= settled);
         return new DeleteSettledCommand(partition, settled, skips);
+    }
+
+    /**
+     * Submits a {@link #deletion} unless a filter has changed, and returns the log's start offset. The state machine
+     * checks the offsets, but not the filters, which are in the catalog's shard.
+     */
+    CompletableFuture<Long> submit(Shard shard, SegmentLog log, DeleteSettledCommand command) {
+        if (command.skips().isEmpty()) {
+            return shard.journal().submit(command);
+        }
+        long start = log.start();
+        Predicate<Skip> isCurrent = skip ->
+                scanner.skip(skip.group(), command.partition(), Math.max(start, skip.committed())) >= command.logStart();
+        return shards.caughtUp(List.of(shards.catalog()))
+                .thenCompose(upToDate -> command.skips().stream().allMatch(isCurrent)
+                        ? shard.journal().submit(command)
+                        : CompletableFuture.completedFuture(start));
     }
 
     /** Returns whether messages would be deleted now, or might be once the scanner has examined them. */
