@@ -103,6 +103,11 @@ public final class Filter {
         return heapBytes;
     }
 
+    /** Returns whether this is a selector beyond the length of a filter, which can take megabytes of heap. */
+    public boolean isLong() {
+        return text.length() > LENGTH_MAX;
+    }
+
     /** Returns the cost of testing a message, as the number of characters outside sets of strings. */
     public int cost() {
         return cost;

@@ -55,9 +55,10 @@ public final class QueueOperations {
     }
 
     public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
-        return context.upToDate(group, topicName)
+        Supplier<CompletableFuture<Listing>> listing = () -> context.upToDate(group, topicName)
                 .thenCompose(
                         topic -> context.query(() -> new Browser(context, dispatchers, topic, group).list(request)));
+        return context.memory().withSelector(request.selector(), listing);
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -103,11 +104,12 @@ public final class Queues {
         int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
         Duration validWait = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
         CompletableFuture<LeasedBatch> answer = new CompletableFuture<>();
-        var unused = begin(request)
-                .thenCompose(topic -> context.host()
-                        .nearlyCaughtUp(topic)
-                        .thenRun(() -> dispatchers.add(
-                                topic, new Poll(context, request, wanted, validWait, answer), dispatcher -> {})))
+        Supplier<CompletableFuture<Topic>> ready = () -> begin(request)
+                .thenCompose(topic -> context.host().nearlyCaughtUp(topic).thenApply(upToDate -> topic));
+        var unused = context.memory()
+                .withSelector(request.selection().selector(), ready)
+                .thenAccept(topic ->
+                        dispatchers.add(topic, new Poll(context, request, wanted, validWait, answer), dispatcher -> {}))
                 .exceptionally(failure -> {
                     answer.completeExceptionally(failure);
                     return null;
@@ -125,7 +127,9 @@ public final class Queues {
         if (refusal.isPresent()) {
             throw refusal.get();
         }
-        return begin(request).thenApply(topic -> {
+        CompletableFuture<Topic> ready =
+                context.memory().withSelector(request.selection().selector(), () -> begin(request));
+        return ready.thenApply(topic -> {
             Membership member = new Membership(context, request, prefetch, worker);
             dispatchers.add(topic, member, member::servedBy);
             return member;

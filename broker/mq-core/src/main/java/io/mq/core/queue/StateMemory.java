@@ -3,9 +3,12 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.error.Reason;
+import io.mq.core.filter.Filter;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Limits the heap that the state of all queues and scheduled messages uses.
@@ -174,6 +177,19 @@ public final class StateMemory {
                     "the selectors of consumers may use a quarter of the share; close some consumers, shorten their selectors");
         }
         chargeSelections(bytes);
+    }
+
+    /** Charges a long selector while its request waits, for example for a barrier, a thread or a download. */
+    <T> CompletableFuture<T> withSelector(Filter selector, Supplier<CompletableFuture<T>> request) {
+        if (!selector.isLong()) {
+            return request.get();
+        }
+        reserveSelection(selector.heapBytes());
+        CompletableFuture<T> released = CompletableFuture.completedFuture(null)
+                .thenCompose(reserved -> request.get())
+                .whenComplete((result, failure) -> chargeSelections(-selector.heapBytes()));
+        // A caller that completes the returned future early must not skip the release.
+        return released.copy();
     }
 
     /** @param bytes negative to release memory */

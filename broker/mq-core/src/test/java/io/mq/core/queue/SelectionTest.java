@@ -202,6 +202,24 @@ class SelectionTest extends QueueFixture {
     }
 
     @Test
+    void longSelectorOfAListingNeedsMemoryUntilTheResponse() {
+        String selector = "a IN (" + "'x',".repeat(60_000) + "'y')";
+        Listing.Request request = new Listing.Request(DeliveryState.READY, "", 1, "").withSelector(selector);
+        Runnable list = () -> queues().operations().list(TOPIC, GROUP, request).join();
+        List<Puller> pullers = new ArrayList<>();
+        assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> pullers.add(new Puller(selector))))
+                .hasMessageContaining("selectors of consumers");
+
+        assertThatThrownBy(list::run).hasMessageContaining("selectors of consumers");
+
+        pullers.get(0).membership.leave(Membership.LeaveReason.FINISHED);
+        await().until(() -> queues().dispatchers().count() < pullers.size());
+        list.run();
+        list.run();
+        assertThat(select(selector)).isEmpty();
+    }
+
+    @Test
     void selectorsAreRefusedBeyondTheirMemoryAndReleaseIt() {
         String large = ("a LIKE '" + "x".repeat(250) + "' OR ").repeat(15) + "b";
         List<Puller> pullers = new ArrayList<>();
