@@ -140,16 +140,23 @@ public final class AccessPolicy {
                     .ifPresent(known -> known.permissions()
                             .forEach(permission -> callerRules.add(new AccessRule(true, role, permission))));
         }
-        Stream.concat(
+        Stream<AccessRule> own = Stream.concat(
                         Stream.of(Subject.user(caller.name())),
                         caller.roles().stream().map(Subject::role))
-                .flatMap(subject -> rulesOf(subject).stream())
+                .flatMap(subject -> rulesOf(subject).stream());
+        Stream.concat(own, denyRulesOf(caller.denyOnlyRoles()))
                 .forEach(rule -> callerRules.add(new AccessRule(
                         rule.allows(), rule.subject(), rule.permission().forUser(caller.name()))));
         List<Permission> limits = caller.limits().stream()
                 .map(limit -> limit.forUser(caller.name()))
                 .toList();
         return new Permissions(callerRules, limits);
+    }
+
+    public Stream<AccessRule> denyRulesOf(Set<String> roles) {
+        return roles.stream()
+                .flatMap(role -> rulesOf(Subject.role(role)).stream())
+                .filter(rule -> !rule.allows());
     }
 
     private Set<AccessRule> rulesOf(Subject subject) {

@@ -12,6 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -22,6 +24,8 @@ import java.util.stream.Collectors;
  * @param hash the SHA-256 hash of the secret; the secret itself is never stored
  * @param label a name chosen by the owner
  * @param limits the permissions that the token is restricted to; empty for all of the owner's permissions
+ * @param providerRoles the roles that an identity provider gave the owner who created the token. Only their deny rules
+ *     apply, because mq would not learn that the provider has withdrawn a role.
  */
 public record AccessToken(
         String id,
@@ -30,7 +34,8 @@ public record AccessToken(
         String label,
         Instant createdAt,
         Optional<Instant> end,
-        List<Permission> limits) {
+        List<Permission> limits,
+        Set<String> providerRoles) {
 
     /** The prefix of every token secret, which lets people and secret scanners recognize a token. */
     public static final String PREFIX = "mq_";
@@ -44,9 +49,11 @@ public record AccessToken(
     private static final String CREATED_AT = "created_at";
     private static final String END = "end";
     private static final String LIMITS = "limits";
+    private static final String PROVIDER_ROLES = "provider_roles";
 
     public AccessToken {
         limits = List.copyOf(limits);
+        providerRoles = Set.copyOf(providerRoles);
     }
 
     public static String newSecret(RandomGenerator random) {
@@ -70,7 +77,11 @@ public record AccessToken(
                     "limits: %d are too many for a token; use prefixes instead".formatted(limits.size()),
                     Map.of("field", "limits"));
         }
-        return new AccessToken(hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits);
+        return new AccessToken(hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits, Set.of());
+    }
+
+    public AccessToken withProviderRoles(Set<String> roles) {
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, roles);
     }
 
     public static String hash(String secret) {
@@ -94,6 +105,9 @@ public record AccessToken(
         fields.put(CREATED_AT, Long.toString(createdAt.toEpochMilli()));
         end.ifPresent(time -> fields.put(END, Long.toString(time.toEpochMilli())));
         fields.put(LIMITS, format(limits));
+        if (!providerRoles.isEmpty()) {
+            fields.put(PROVIDER_ROLES, String.join("\n", new TreeSet<>(providerRoles)));
+        }
         return AccessEntry.of(AccessEntry.Type.TOKEN, id, fields);
     }
 
@@ -110,7 +124,8 @@ public record AccessToken(
                 fields.get(LABEL),
                 time(fields.get(CREATED_AT)),
                 Optional.ofNullable(fields.get(END)).map(AccessToken::time),
-                fields.get(LIMITS).lines().map(Permission::parse).toList());
+                fields.get(LIMITS).lines().map(Permission::parse).toList(),
+                fields.getOrDefault(PROVIDER_ROLES, "").lines().collect(Collectors.toSet()));
     }
 
     private static Instant time(String millis) {

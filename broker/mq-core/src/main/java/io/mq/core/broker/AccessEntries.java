@@ -35,6 +35,11 @@ public final class AccessEntries {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_4);
     }
 
+    /** Returns whether every node applies the provider roles of a token. Version 0.4.0 would ignore them. */
+    public boolean supportsProviderRoles() {
+        return catalog.hasLevel(FeatureLevels.RELEASE_0_5);
+    }
+
     public boolean hasFilter(String group) {
         return catalog.state()
                 .groups()

@@ -60,6 +60,9 @@ public final class AccessAdministration {
      */
     private static final int OWN_TOKENS_MAX = 2_500;
 
+    /** This many provider roles take as much heap as a token, and count as one. */
+    private static final int ROLES_PER_TOKEN = 5;
+
     /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
@@ -123,6 +126,24 @@ public final class AccessAdministration {
         }
     }
 
+    /** Returns the caller's roles that come from an identity provider, or none if the caller is not this user. */
+    private Set<String> providerRolesOf(String user) {
+        return authorizer.identity() instanceof Identity.Named named && named.name().equals(user)
+                ? named.roles()
+                : Set.of();
+    }
+
+    /** Refuses to create a credential that lacks the provider's roles, if it would escape a deny rule on one. */
+    private void requireNoProviderDenial(String user, String purpose) {
+        if (policy().denyRulesOf(providerRolesOf(user)).findAny().isPresent()) {
+            authorizer.require(
+                    Operation.ADMINISTER,
+                    Kind.CLUSTER,
+                    Resource.CLUSTER.name(),
+                    purpose + " while a role from the identity provider has a deny rule");
+        }
+    }
+
     /** Returns all users, sorted by name. */
     public List<User> users() {
         requireAdministrator();
@@ -150,6 +171,7 @@ public final class AccessAdministration {
             requireAdministrator();
         } else {
             requireAdministratorOr(name);
+            requireNoProviderDenial(name, "set a password");
         }
         Optional<Set<String>> validRoles = roles.map(AccessAdministration::requireValidRoles);
         User before = requireUser(name);
@@ -351,8 +373,13 @@ public final class AccessAdministration {
                     "a token's lifetime must be from 1 second to 100 years, found " + lifetime.get(),
                     Map.of("field", "expiresIn"));
         }
+        boolean keepsRoles = entries.supportsProviderRoles();
+        if (!keepsRoles) {
+            requireNoProviderDenial(name, "create a token during the upgrade");
+        }
         String secret = AccessToken.newSecret(random);
-        AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits);
+        AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits)
+                .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of());
         if (!isAdministrator()) {
             requireCapacityFor(token, now);
         }
@@ -367,7 +394,7 @@ public final class AccessAdministration {
     private void requireCapacityFor(AccessToken token, Instant now) {
         int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
                 .filter(each -> each.owner().equals(token.owner()) && !each.hasExpired(now))
-                .mapToInt(each -> 1 + each.limits().size())
+                .mapToInt(each -> 1 + each.limits().size() + each.providerRoles().size() / ROLES_PER_TOKEN)
                 .sum();
         if (count > OWN_TOKENS_MAX) {
             throw BrokerException.of(

@@ -82,7 +82,7 @@ public sealed interface Identity {
         }
 
         private static Caller caller(User owner, AccessToken token) {
-            return new Caller(owner.name(), owner.roles(), token.limits());
+            return new Caller(owner.name(), owner.roles(), token.limits(), token.providerRoles());
         }
     }
 

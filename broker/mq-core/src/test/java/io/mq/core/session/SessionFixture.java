@@ -86,7 +86,11 @@ abstract class SessionFixture {
      * that of a cluster node.
      */
     Session forwarded(String name) {
-        String header = ForwardedCaller.encode(new Identity.Known(name), "192.0.2.1");
+        return forwarded(new Identity.Known(name));
+    }
+
+    Session forwarded(Identity identity) {
+        String header = ForwardedCaller.encode(identity, "192.0.2.1");
         return sessions.signIn(
                         new Credentials(Optional.empty(), List.of(anyCertificate()), "192.0.2.9", Optional.of(header)))
                 .join();

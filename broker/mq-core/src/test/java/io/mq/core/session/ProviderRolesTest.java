@@ -1,0 +1,78 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.access.AccessRule;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.Subject;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.error.Reason;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests that users cannot escape a deny rule on a role from their identity provider by creating a credential. */
+class ProviderRolesTest extends SessionFixture {
+    private AccessAdministration signInThroughProvider() {
+        user("kim", "consumer");
+        return forwarded(Identity.ofName("kim", Set.of("contractor", "publisher"), now.plusSeconds(60)))
+                .access();
+    }
+
+    private String createToken() {
+        return signInThroughProvider()
+                .createToken(Optional.empty(), "job", Optional.empty(), List.of())
+                .join()
+                .secret();
+    }
+
+    private void addRule(boolean allows, String permission) {
+        put(new AccessRule(allows, Subject.role("contractor"), Permission.parse(permission)).toEntry());
+    }
+
+    @Test
+    void tokenGetsOnlyTheDenyRulesOfProviderRoles() throws IOException {
+        String secret = createToken();
+        addRule(false, "consume topic:payroll");
+        addRule(true, "publish topic:news");
+        fixture.restart();
+        openSessions();
+
+        Authorizer token = sessions.signIn(new Credentials(Optional.of("Bearer " + secret), List.of(), "192.0.2.1"))
+                .join()
+                .authorizer();
+
+        assertThat(token.allows(Operation.CONSUME, Kind.TOPIC, "news")).isTrue();
+        assertThat(token.allows(Operation.CONSUME, Kind.TOPIC, "payroll")).isFalse();
+        assertThat(token.allows(Operation.PUBLISH, Kind.TOPIC, "news")).isFalse();
+    }
+
+    @Test
+    void deniedRoleCannotBeTradedForAPassword() {
+        addRule(false, "consume topic:payroll");
+
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> signInThroughProvider()
+                        .alterUser("kim", Optional.of("a long password"), Optional.empty())
+                        .join());
+    }
+
+    @Test
+    void tokenOfADeniedRoleWaitsForTheUpgrade() throws IOException {
+        fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
+        openSessions();
+        createToken();
+        assertThat(admin.access().tokens()).allMatch(token -> token.providerRoles().isEmpty());
+
+        addRule(false, "consume topic:payroll");
+        assertRefused(Reason.PERMISSION_DENIED, this::createToken);
+
+        fixture.broker().cluster().upgrade().join();
+        assertThat(createToken()).isNotEmpty();
+    }
+}
