@@ -126,6 +126,28 @@ class QueueStreamTest {
     }
 
     @Test
+    void revokedCreditLeasesNothing() throws Exception {
+        Work work = open(init(0), true);
+        assertThat(work.next().getReady().getAcceptsRevoke()).isTrue();
+        work.send(ConsumeRequest.newBuilder()
+                .setCredit(Credit.newBuilder().setMessages(10).setBytes(1000))
+                .build());
+        work.send(ConsumeRequest.newBuilder()
+                .setCredit(Credit.newBuilder().setRevoke(true))
+                .build());
+        // The response shows that the server has read the earlier requests.
+        work.settle(List.of(settlement("malformed", Action.ACK)));
+        ConsumeResponse response = work.next();
+        while (!response.hasSettled()) {
+            response = work.next();
+        }
+        server.publish("t", "a");
+
+        assertThat(work.pull(0)).isEmpty();
+        assertThat(work.pull(1)).hasSize(1);
+    }
+
+    @Test
     void batchesGrowWithinTheByteCredit() throws Exception {
         server.fill("t", 300, 10_000);
         Work work = ready(init(0));

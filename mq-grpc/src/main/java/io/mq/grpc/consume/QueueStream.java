@@ -98,8 +98,12 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         switch (request.getRequestCase()) {
             case INIT -> begin(request.getInit());
             case CREDIT -> {
-                requireNoDrain("credit");
-                credit.add(request.getCredit());
+                if (request.getCredit().getRevoke()) {
+                    credit.clear();
+                } else {
+                    requireNoDrain("credit");
+                    credit.add(request.getCredit());
+                }
                 resume();
             }
             case DRAIN -> requestDrain();
@@ -175,7 +179,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     void joined(Membership member) {
         ConsumeResponse.Builder ready =
                 ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0).toBuilder();
-        ready.getReadyBuilder().setStreamId(member.streamId()).setAcceptsAckRanges(true);
+        ready.getReadyBuilder().setStreamId(member.streamId()).setAcceptsAckRanges(true).setAcceptsRevoke(true);
         sendResponse(ready);
         heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
             if (!hasEnded() && call.isReady()) {
