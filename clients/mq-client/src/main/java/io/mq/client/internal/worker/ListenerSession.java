@@ -11,6 +11,7 @@ import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeReady;
 import io.mq.proto.Credit;
 import io.mq.proto.ReceiveResponse;
 import java.time.Duration;
@@ -64,7 +65,7 @@ public final class ListenerSession extends WorkerSession {
     }
 
     @Override
-    void onOpened() {
+    void onOpened(ConsumeReady ready) {
         giveCredit(prefetch - leases.countWithoutSettlementSent(), CREDIT_BYTES);
     }
 
@@ -84,6 +85,9 @@ public final class ListenerSession extends WorkerSession {
             }
         }
         threads.submit(firsts);
+        if (closing) {
+            leases.dropAllUnstarted();
+        }
     }
 
     @Override

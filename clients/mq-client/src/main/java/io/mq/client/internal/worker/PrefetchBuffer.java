@@ -126,6 +126,10 @@ final class PrefetchBuffer {
         return Credit.newBuilder().setMessages(moreMessages).setBytes(moreBytes).build();
     }
 
+    synchronized void setMayGrow(boolean mayGrow) {
+        window.setMayGrow(mayGrow);
+    }
+
     synchronized boolean isMeasuring() {
         return window.isMeasuring();
     }

@@ -21,6 +21,7 @@ final class PrefetchWindow {
     private long polled;
     private long polledInLastPeriod;
     private int pollsUntilPrefetch;
+    private boolean mayGrow = true;
 
     PrefetchWindow(int min, int max) {
         this.min = min;
@@ -32,11 +33,17 @@ final class PrefetchWindow {
         pollsUntilPrefetch = 2;
     }
 
+    /** A window must stay small if its credit cannot be revoked, because a rewind may have to use all of it. */
+    void setMayGrow(boolean mayGrow) {
+        this.mayGrow = mayGrow;
+    }
+
     int size() {
         if (pollsUntilPrefetch > 0) {
             return 0;
         }
-        return (int) Math.max(min, Math.min(max, Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD));
+        long wanted = mayGrow ? Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD : min;
+        return (int) Math.max(min, Math.min(max, wanted));
     }
 
     void countPoll() {

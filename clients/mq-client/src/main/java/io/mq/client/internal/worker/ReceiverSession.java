@@ -13,6 +13,7 @@ import io.mq.client.internal.support.Arguments;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.ConsumeInit;
+import io.mq.proto.ConsumeReady;
 import io.mq.proto.Credit;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
@@ -56,6 +57,7 @@ public final class ReceiverSession extends WorkerSession {
     private volatile Runnable onAvailable = () -> {};
     private boolean isRewinding;
     private boolean isDraining;
+    private boolean serverAcceptsRevoke;
 
     /** Ends the current period of the {@link PrefetchWindow}. Null while the application polls nothing. */
     private ClientLoop.Timer period;
@@ -205,6 +207,10 @@ public final class ReceiverSession extends WorkerSession {
     private void rewind(Runnable then) {
         buffer.suspend();
         onLoop(() -> {
+            if (serverAcceptsRevoke && stream.isOpen() && buffer.hasCredit()) {
+                // Otherwise the drain would last for as long as new messages arrive and credit is left.
+                stream.currentCall().send(Credit.newBuilder().setRevoke(true).build());
+            }
             isRewinding = true;
             drain = 0;
             leases.dropAllUnstarted();
@@ -306,7 +312,9 @@ public final class ReceiverSession extends WorkerSession {
 
     /** A server before 0.4 would ignore the selector. It refuses a drain, so the receiver fails before any delivery. */
     @Override
-    void onOpened() {
+    void onOpened(ConsumeReady ready) {
+        serverAcceptsRevoke = ready.getAcceptsRevoke();
+        buffer.setMayGrow(serverAcceptsRevoke);
         if (hasSelector) {
             startDrain(stream.currentCall(), 0);
         }
@@ -315,12 +323,7 @@ public final class ReceiverSession extends WorkerSession {
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
         TransactedAcks.linkRedeliveries(leases, arrived);
-        boolean hasBecomeReady = false;
-        if (isRewinding) {
-            leases.dropAllUnstarted();
-        } else {
-            hasBecomeReady = buffer.addAll(arrived, sizesOf(response));
-        }
+        boolean hasBecomeReady = !isRewinding && buffer.addAll(arrived, sizesOf(response));
         buffer.useCredit(arrived.size(), response.getCreditBytes());
         if (hasBecomeReady) {
             onAvailable.run();
@@ -341,6 +344,10 @@ public final class ReceiverSession extends WorkerSession {
     void onDrained() {
         isDraining = false;
         buffer.drained(drain);
+        if (isRewinding) {
+            // Messages that were released during the drain would be leased again and again, until the credit is used.
+            leases.dropAllUnstarted();
+        }
     }
 
     @Override

@@ -76,7 +76,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     }
 
     /** Called when the server has accepted a stream, which starts without credit. */
-    void onOpened() {}
+    void onOpened(ConsumeReady ready) {}
 
     abstract void onLeased(List<Lease> arrived, ReceiveResponse response);
 
@@ -167,7 +167,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
-        onOpened();
+        onOpened(ready);
     }
 
     private void renewInherited() {
@@ -181,9 +181,6 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private void leased(ReceiveResponse leased) {
         onLeased(leases.receive(leased), leased);
-        if (closing) {
-            leases.dropAllUnstarted();
-        }
         Duration lease = Times.of(leased.getLease());
         if (shortestLease == null || lease.compareTo(shortestLease) < 0) {
             shortestLease = lease;
