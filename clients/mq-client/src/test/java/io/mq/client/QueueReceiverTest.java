@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +76,21 @@ class QueueReceiverTest extends WithRealBroker {
         eventually(() -> assertThat(queueStats().leased()).isLessThanOrEqualTo(2));
         assertThat(remaining(receiver))
                 .isEqualTo(sent.stream().skip(100).map(text -> text + "#1").toList());
+    }
+
+    @Test
+    void warningAboutASelectorIsLoggedOnce() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(MqClient.class.getName());
+        log.setFilter(line -> lines.add(new SimpleFormatter().formatMessage(line)));
+        try {
+            client.receiver(receiving().selector("retry-count > 3").build());
+            client.receiver(receiving().selector("retry-count > 3").build());
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(lines).filteredOn(line -> line.contains("retry-count")).hasSize(1);
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class Transport {
             int frameBytesMax,
             int flowControlBytes) {}
 
+    private final ServerWarnings warnings = new ServerWarnings();
     private final Config config;
     private final ManagedChannel channel;
     private final Channels channels;
@@ -134,6 +135,7 @@ public final class Transport {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
+                .intercept(warnings)
                 .userAgent(UserAgent.of(config.clientName))
                 .keepAliveTime(config.keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(config.keepAliveTimeout.toNanos(), TimeUnit.NANOSECONDS)
