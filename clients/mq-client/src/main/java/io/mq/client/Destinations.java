@@ -6,6 +6,7 @@ import io.mq.client.internal.connection.IdempotentCall;
 import io.mq.proto.EnsureDestinationRequest;
 import io.mq.proto.UnsubscribeRequest;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import java.util.regex.Pattern;
 
 /**
  * Queues, topics and subscriptions as Jakarta Messaging defines them. A <i>queue</i> is a topic with a queue group of
@@ -15,6 +16,8 @@ import io.mq.shaded.proto.MessageQueueServiceGrpc;
  * an {@link MqException}.
  */
 public final class Destinations {
+
+    private static final Pattern TEMPORARY = Pattern.compile("tmp\\.[0-9a-f]{16}");
 
     private final Connection connection;
 
@@ -87,5 +90,14 @@ public final class Destinations {
                 throw e;
             }
         }
+    }
+
+    /**
+     * Returns whether the name has the form that the server gives to temporary destinations.
+     *
+     * @hidden for internal use only
+     */
+    public static boolean isTemporary(String topic) {
+        return TEMPORARY.matcher(topic).matches();
     }
 }

@@ -8,11 +8,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.client.Relay;
 import io.mq.jms.internal.spi.NamedXid;
+import jakarta.jms.Connection;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.InvalidDestinationRuntimeException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
+import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.XAJMSContext;
 import java.util.Collections;
@@ -96,6 +99,24 @@ class DisruptedTransactionsTest extends WithXaBroker {
         assertThat(drain(orders)).containsExactly("booking");
         assertThat(drain(replies.get(1))).containsExactly("reply");
         assertThat(broker.droppedReplies()).isEqualTo(dropped + 2);
+    }
+
+    @Test
+    void replyToAQueueThatIsAlreadyDeletedIsDropped() throws Exception {
+        long dropped = broker.droppedReplies();
+        TemporaryQueue replies = plain.createTemporaryQueue();
+        replies.delete();
+        try (Connection connection = factory.createConnection()) {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            session.createProducer(replies).send(session.createTextMessage("reply"));
+            session.createProducer(orders).send(session.createTextMessage("booking"));
+            assertThatThrownBy(() -> session.createProducer(new MqQueue("tmp.invented")))
+                    .isInstanceOf(InvalidDestinationException.class);
+            session.commit();
+        }
+
+        assertThat(drain(orders)).containsExactly("booking");
+        assertThat(broker.droppedReplies()).isEqualTo(dropped + 1);
     }
 
     @Test

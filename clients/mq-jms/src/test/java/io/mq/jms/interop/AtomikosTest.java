@@ -24,9 +24,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -97,6 +99,27 @@ class AtomikosTest extends WithXaBroker {
 
         moved.addAll(drain(invoices));
         assertThat(moved).containsExactlyInAnyOrderElementsOf(sent);
+        assertThat(drain(orders)).isEmpty();
+    }
+
+    /** Without Spring's transaction manager, the template creates a session for each message. */
+    @Test
+    void templateReceivesAWholeGroupInAPlainJtaTransaction() throws Exception {
+        List<String> sent = List.of("a", "b", "c");
+        sent.forEach(
+                text -> plain.createProducer().setProperty("JMSXGroupID", "g").send(orders, text));
+        JmsTemplate template = new JmsTemplate(pool);
+        template.setSessionTransacted(true);
+        template.setReceiveTimeout(JmsTemplate.RECEIVE_TIMEOUT_NO_WAIT);
+
+        manager.setTransactionTimeout(120);
+        manager.begin();
+        List<Object> received = Stream.generate(() -> template.receiveAndConvert(orders))
+                .limit(sent.size())
+                .toList();
+        manager.commit();
+
+        assertThat(received).isEqualTo(sent);
         assertThat(drain(orders)).isEmpty();
     }
 

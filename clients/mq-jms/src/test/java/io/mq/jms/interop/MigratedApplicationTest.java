@@ -107,6 +107,7 @@ class MigratedApplicationTest {
             broker.stop();
             try {
                 await().atMost(Duration.ofMinutes(1)).until(() -> !isUp(cache));
+                assertThat(ofListeners.getMetaData().getJMSMajorVersion()).isEqualTo(3);
             } finally {
                 broker.start();
             }

@@ -1,5 +1,6 @@
 package io.mq.client.internal.transaction;
 
+import io.mq.client.Destinations;
 import io.mq.client.MqException;
 import io.mq.client.Transaction;
 import io.mq.client.internal.support.Reasons;
@@ -8,16 +9,12 @@ import io.mq.proto.TransactionPublish;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** Removes the messages for deleted temporary destinations from a request that the server has refused. */
 final class UndeliverableReplies {
 
     private static final Logger LOG = System.getLogger(Transaction.class.getName());
 
-    private static final Predicate<String> IS_TEMPORARY =
-            Pattern.compile("tmp\\.[0-9a-f]{16}").asMatchPredicate();
 
     /** A refusal names no topic if the deletion overtook the request. The next one does, unless the node lags. */
     private static final int UNNAMED_REFUSALS_MAX = 3;
@@ -36,13 +33,13 @@ final class UndeliverableReplies {
         }
         String topic = refusal.metadata().get("topic");
         if (topic == null) {
-            return request.getPublishesList().stream().anyMatch(publish -> IS_TEMPORARY.test(publish.getTopic()))
+            return request.getPublishesList().stream().anyMatch(publish -> Destinations.isTemporary(publish.getTopic()))
                     && ++unnamedRefusals <= UNNAMED_REFUSALS_MAX;
         }
         List<TransactionPublish> rest = request.getPublishesList().stream()
                 .filter(publish -> !publish.getTopic().equals(topic))
                 .toList();
-        if (!IS_TEMPORARY.test(topic) || rest.size() == request.getPublishesCount()) {
+        if (!Destinations.isTemporary(topic) || rest.size() == request.getPublishesCount()) {
             return false;
         }
         LOG.log(Level.INFO, "A transaction drops its messages to the deleted temporary destination {0}", topic);

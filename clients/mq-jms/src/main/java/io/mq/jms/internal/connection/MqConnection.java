@@ -141,14 +141,17 @@ public class MqConnection implements QueueConnection, TopicConnection {
         }
     }
 
-    /** Fails during an outage, because no other call of Spring Boot's health check reaches a cached connection. */
     @Override
     public ConnectionMetaData getMetaData() throws JMSException {
         requireOpen();
-        if (!scope.options().flag(Option.LAZY_CONNECT)) {
+        return new MqMetaData(this);
+    }
+
+    /** Fails during an outage, unless the connection is lazy or closed. */
+    void checkHealth() throws JMSException {
+        if (!isClosed && !scope.options().flag(Option.LAZY_CONNECT)) {
             scope.shared().reachability().requirePromptly();
         }
-        return new MqMetaData();
     }
 
     /** Fails if the connection is lost for good, because pooled-jms validates a connection with this call. */

@@ -1,6 +1,7 @@
 package io.mq.jms.internal.connection;
 
 import jakarta.jms.ConnectionMetaData;
+import jakarta.jms.JMSException;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -13,6 +14,12 @@ final class MqMetaData implements ConnectionMetaData {
                     MqMetaData.class.getPackage().getImplementationVersion())
             .filter(version -> version.matches("\\d+\\.\\d+.*"))
             .orElse("0.0");
+
+    private final MqConnection connection;
+
+    MqMetaData(MqConnection connection) {
+        this.connection = connection;
+    }
 
     @Override
     public String getJMSVersion() {
@@ -29,8 +36,10 @@ final class MqMetaData implements ConnectionMetaData {
         return 1;
     }
 
+    /** Fails during an outage, because Spring Boot's health check asks a cached connection for nothing else. */
     @Override
-    public String getJMSProviderName() {
+    public String getJMSProviderName() throws JMSException {
+        connection.checkHealth();
         return "mq";
     }
 

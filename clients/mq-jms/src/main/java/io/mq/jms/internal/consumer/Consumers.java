@@ -43,8 +43,7 @@ public final class Consumers {
         MqDestination from = MqDestination.from(destination);
         Optional<Source> reopened = ClosedConsumers.takeOver(this, from, condition);
         Source source = reopened.isPresent() ? reopened.get() : scope.sources().open(from, condition, subscription);
-        MqConsumer consumer =
-                new MqConsumer(this, source, condition.isEmpty() ? null : condition, subscription.noLocal());
+        MqConsumer consumer = new MqConsumer(this, source, reopened.isEmpty(), condition, subscription.noLocal());
         consumers.add(consumer);
         if (isClosing && !isListenerThread()) {
             consumer.close();

@@ -34,11 +34,14 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
     private final Consumers session;
     private final DeliveryMonitor monitor;
     private final Acknowledgements acknowledgements;
-    private final Source source;
-    private final MessageReader reader;
     private final String selector;
     private final boolean noLocal;
+    private volatile Source source;
+    private volatile MessageReader reader;
     private volatile MessageListener listener;
+
+    /** Whether the source has never been polled, so that another one can replace it. */
+    private volatile boolean isSourceUnused;
 
     /** Set when deliveries end. A listener that is still running may use the consumer until it is closed. */
     private volatile boolean isClosing;
@@ -57,14 +60,33 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
         T apply(Delivery delivery) throws JMSException;
     }
 
-    MqConsumer(Consumers session, Source source, String selector, boolean noLocal) {
+    MqConsumer(Consumers session, Source source, boolean isSourceUnused, String selector, boolean noLocal) {
         this.session = session;
-        this.source = source;
+        this.isSourceUnused = isSourceUnused;
         this.selector = selector;
         this.noLocal = noLocal;
         monitor = session.monitor;
         acknowledgements = session.acknowledgements;
-        reader = new MessageReader(source, session.scope.decoder(), acknowledgements);
+        attach(source);
+    }
+
+    private void attach(Source next) {
+        source = next;
+        reader = new MessageReader(next, session.scope.decoder(), acknowledgements);
+    }
+
+    /** Atomikos joins its branch only in the receive call, so the branch's closed consumers were unknown until now. */
+    private void continueClosedConsumer() throws JMSException {
+        synchronized (sourceLock) {
+            isSourceUnused = false;
+            if (!isClosing) {
+                ClosedConsumers.takeOver(session, source.destination(), selector)
+                        .ifPresent(reopened -> {
+                            source.close();
+                            attach(reopened);
+                        });
+            }
+        }
     }
 
     @Override
@@ -171,11 +193,17 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
         Runnable unpin = acknowledgements.pinTransaction();
         monitor.enterReceive(this);
         try {
+            if (isSourceUnused) {
+                continueClosedConsumer();
+            }
             delivery = awaitDelivery(timeoutMillis);
             return delivery == null ? null : handover.apply(delivery);
-        } catch (JMSException wrongBodyType) {
-            reader.putBack(delivery);
-            throw wrongBodyType;
+        } catch (JMSException e) {
+            // A message whose body has the wrong type stays the next one.
+            if (delivery != null) {
+                reader.putBack(delivery);
+            }
+            throw e;
         } catch (InterruptedException | RuntimeException e) {
             if (delivery != null) {
                 returnToBroker(delivery);
@@ -261,6 +289,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
         MessageListener previous = getMessageListener();
         listener = next;
         if (next != null) {
+            isSourceUnused = false;
             source.receiver().onAvailable(Runnable::run, monitor::signal);
             session.startListening();
         } else if (previous != null) {
@@ -277,7 +306,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
     @Override
     public String getMessageSelector() throws JMSException {
         requireOpen();
-        return selector;
+        return selector.isEmpty() ? null : selector;
     }
 
     @Override
@@ -314,10 +343,12 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
 
     /** Wakes a blocked receive call, and waits for it or for a running listener. */
     void endDeliveries() {
-        if (!isClosing) {
-            isClosing = true;
-            monitor.signal();
-            source.receiver().close();
+        synchronized (sourceLock) {
+            if (!isClosing) {
+                isClosing = true;
+                monitor.signal();
+                source.receiver().close();
+            }
         }
         if (!session.isListenerThread()) {
             monitor.awaitIdle(this);
@@ -336,7 +367,7 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             reader.releaseAll();
             source.close();
             if (wasOpen) {
-                ClosedConsumers.add(session, this, source, selector == null ? "" : selector);
+                ClosedConsumers.add(session, this, source, selector);
             }
         }
     }

@@ -44,6 +44,18 @@ public final class DestinationResolver {
         return name;
     }
 
+    /** Like {@link #resolve}, but accepts a deleted temporary destination, whose messages a commit drops. */
+    public String resolveForTransaction(MqDestination destination) throws JMSException {
+        try {
+            return resolve(destination);
+        } catch (InvalidDestinationException e) {
+            if ("TOPIC_NOT_FOUND".equals(e.getErrorCode()) && Destinations.isTemporary(destination.brokerName())) {
+                return destination.brokerName();
+            }
+            throw e;
+        }
+    }
+
     /** The broker refuses this too, but only for a topic that has recorded its destination. */
     private void requireNoConflict(String name, boolean isQueue) throws JMSException {
         if (shared.known().isUsedAs(name, !isQueue)) {

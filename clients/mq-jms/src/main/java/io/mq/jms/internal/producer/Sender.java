@@ -7,6 +7,7 @@ import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.client.Publisher;
 import io.mq.jms.internal.destination.ConnectionScope;
+import io.mq.jms.internal.destination.DestinationResolver;
 import io.mq.jms.internal.message.ForeignProperties;
 import io.mq.jms.internal.message.MessageEncoder;
 import jakarta.jms.CompletionListener;
@@ -59,12 +60,18 @@ public final class Sender {
                 destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
         Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());
         if (listener == null) {
-            scope.resolver().using(destination, topic -> JmsErrors.await(submit(topic, encoded, due, false)));
+            using(destination, topic -> JmsErrors.await(submit(topic, encoded, due, false)));
         } else {
             completions.awaitRoom();
-            var sent = scope.resolver().using(destination, topic -> submit(topic, encoded, due, true));
+            var sent = using(destination, topic -> submit(topic, encoded, due, true));
             completions.add(sent, message, record.heapBytes(), listener);
         }
+    }
+
+    private <T> T using(MqDestination destination, DestinationResolver.Use<T> use) throws JMSException {
+        return JmsErrors.call(transaction::get).isPresent()
+                ? use.apply(scope.resolver().resolveForTransaction(destination))
+                : scope.resolver().using(destination, use);
     }
 
     private CompletableFuture<Void> submit(

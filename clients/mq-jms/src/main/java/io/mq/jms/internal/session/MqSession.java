@@ -137,7 +137,10 @@ public class MqSession extends SessionFactories implements ProviderSession {
     @Override
     MqProducer producer(Destination destination) throws JMSException {
         requireOpen();
-        if (destination != null) {
+        // An XA session also counts as transacted before its branch starts.
+        if (destination != null && getAcknowledgeMode() == SESSION_TRANSACTED) {
+            scope.resolver().resolveForTransaction(MqDestination.from(destination));
+        } else if (destination != null) {
             scope.resolver().resolve(MqDestination.from(destination));
         }
         return new MqProducer(sender, destination);
