@@ -1,6 +1,7 @@
 package io.mq.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +16,7 @@ import io.mq.proto.Settlement;
 import io.mq.proto.SharedFields;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,18 @@ class ReceiverRewindTest {
         }
     }
 
+    /** Poison isolation would otherwise delay each of its messages by a second. */
+    @Test
+    void receiverThatHoldsARedeliveryDrainsAsSoonAsItWaits() throws InterruptedException {
+        QueueReceiver receiver = receiverWithCredit(ReceiverConfig.group("g", "t"));
+        lease(1, 2);
+        await().until(() -> receiver.pollBuffered().isPresent());
+
+        new Thread(new FutureTask<>(() -> receiver.poll(Duration.ofHours(1)))).start();
+
+        assertThat(requests.take().hasDrain()).isTrue();
+    }
+
     private QueueReceiver receiverWithCredit(ReceiverConfig.Builder config) throws InterruptedException {
         QueueReceiver receiver = client.receiver(config.build());
         assertThat(receiver.pollBuffered()).isEmpty();
@@ -103,10 +117,14 @@ class ReceiverRewindTest {
     }
 
     private void lease(long offset) {
+        lease(offset, 1);
+    }
+
+    private void lease(long offset, int attempt) {
         ReceiveResponse.Builder leased = ReceiveResponse.newBuilder()
                 .setLease(Times.toProto(Duration.ofHours(1)))
                 .setShared(SharedFields.newBuilder().setTopic("t"));
-        leased.addMessagesBuilder().setOffset(offset);
+        leased.addMessagesBuilder().setOffset(offset).setDeliveryAttempt(attempt);
         respond(ConsumeResponse.newBuilder().setLeased(leased));
     }
 

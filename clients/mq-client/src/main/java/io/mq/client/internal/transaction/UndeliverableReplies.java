@@ -15,7 +15,6 @@ final class UndeliverableReplies {
 
     private static final Logger LOG = System.getLogger(Transaction.class.getName());
 
-
     /** A refusal names no topic if the deletion overtook the request. The next one does, unless the node lags. */
     private static final int UNNAMED_REFUSALS_MAX = 3;
 

@@ -55,6 +55,10 @@ public final class ReceiverSession extends WorkerSession {
     private final List<CompletableFuture<Void>> pendingCloses = new ArrayList<>();
 
     private volatile Runnable onAvailable = () -> {};
+
+    /** Whether a redelivered message has arrived since the session last held nothing. */
+    private volatile boolean mayBeIsolated;
+
     private boolean isRewinding;
     private boolean isDraining;
     private boolean serverAcceptsRevoke;
@@ -104,6 +108,10 @@ public final class ReceiverSession extends WorkerSession {
     /** Returns the next message, or null if none arrives in time and a drain brings none either. */
     public LeasedMessage poll(Duration atMost) {
         long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(atMost));
+        if (mayBeIsolated && nanos > 0 && !buffer.isReady()) {
+            // After a consumer's crash, the server delays further messages until a drain shows that this one is idle.
+            buffer.requestDrain();
+        }
         LeasedMessage message = take(nanos, PrefetchBuffer.NO_DRAIN);
         return message != null
                 ? message
@@ -323,6 +331,9 @@ public final class ReceiverSession extends WorkerSession {
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
         TransactedAcks.linkRedeliveries(leases, arrived);
+        if (arrived.stream().anyMatch(lease -> lease.message.attempt() > 1)) {
+            mayBeIsolated = true;
+        }
         boolean hasBecomeReady = !isRewinding && buffer.addAll(arrived, sizesOf(response));
         buffer.useCredit(arrived.size(), response.getCreditBytes());
         if (hasBecomeReady) {
@@ -374,6 +385,9 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void advance() {
+        if (leases.isEmpty()) {
+            mayBeIsolated = false;
+        }
         if (stream.isOpen()) {
             ConsumeCall call = stream.currentCall();
             controlFlow(call);
