@@ -179,7 +179,10 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     void joined(Membership member) {
         ConsumeResponse.Builder ready =
                 ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0).toBuilder();
-        ready.getReadyBuilder().setStreamId(member.streamId()).setAcceptsAckRanges(true).setAcceptsRevoke(true);
+        ready.getReadyBuilder()
+                .setStreamId(member.streamId())
+                .setAcceptsAckRanges(true)
+                .setAcceptsRevoke(true);
         sendResponse(ready);
         heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
             if (!hasEnded() && call.isReady()) {

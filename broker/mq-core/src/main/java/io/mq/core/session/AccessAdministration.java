@@ -128,7 +128,8 @@ public final class AccessAdministration {
 
     /** Returns the caller's roles that come from an identity provider, or none if the caller is not this user. */
     private Set<String> providerRolesOf(String user) {
-        return authorizer.identity() instanceof Identity.Named named && named.name().equals(user)
+        return authorizer.identity() instanceof Identity.Named named
+                        && named.name().equals(user)
                 ? named.roles()
                 : Set.of();
     }
@@ -394,7 +395,8 @@ public final class AccessAdministration {
     private void requireCapacityFor(AccessToken token, Instant now) {
         int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
                 .filter(each -> each.owner().equals(token.owner()) && !each.hasExpired(now))
-                .mapToInt(each -> 1 + each.limits().size() + each.providerRoles().size() / ROLES_PER_TOKEN)
+                .mapToInt(
+                        each -> 1 + each.limits().size() + each.providerRoles().size() / ROLES_PER_TOKEN)
                 .sum();
         if (count > OWN_TOKENS_MAX) {
             throw BrokerException.of(

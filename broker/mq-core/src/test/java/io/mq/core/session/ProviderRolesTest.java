@@ -67,7 +67,8 @@ class ProviderRolesTest extends SessionFixture {
         fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
         openSessions();
         createToken();
-        assertThat(admin.access().tokens()).allMatch(token -> token.providerRoles().isEmpty());
+        assertThat(admin.access().tokens())
+                .allMatch(token -> token.providerRoles().isEmpty());
 
         addRule(false, "consume topic:payroll");
         assertRefused(Reason.PERMISSION_DENIED, this::createToken);

@@ -60,7 +60,8 @@ class RestoredSettingsTest {
 
     @Test
     void filteredLogGroupDoesNotProtectRestoredMessages() {
-        SavedGroups groups = new SavedGroups(List.of(json("'settings':{'ackMode':'LOG','filter':'a = 1'},'partitions':[{'offset':0}]")));
+        SavedGroups groups = new SavedGroups(
+                List.of(json("'settings':{'ackMode':'LOG','filter':'a = 1'},'partitions':[{'offset':0}]")));
         RestoredSettings settings = new RestoredSettings(json("'deleteSettled':true"), Json.empty(), notes::add);
 
         assertThat(settings.afterRestoring(TOPIC, Duration.ZERO, groups)).isEqualTo(json("'deleteSettled':false"));

@@ -2,15 +2,12 @@ package io.mq.jms.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.client.RealBroker;
-import io.mq.jms.MqConnectionFactory;
 import io.mq.jms.MqQueue;
+import io.mq.jms.WithXaBroker;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,31 +18,15 @@ import org.apache.camel.Exchange;
 import org.apache.camel.ExchangePattern;
 import org.apache.camel.component.jms.JmsComponent;
 import org.apache.camel.impl.DefaultCamelContext;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs Camel's request-reply against a broker in this process. */
 @Tag("slow")
 @Timeout(600)
-class CamelTest {
-
-    private static RealBroker broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new RealBroker(directory);
-        broker.start();
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        broker.stop();
-    }
+class CamelTest extends WithXaBroker {
 
     /** On a shared reply queue, Camel names all outstanding requests in one selector. */
     @ParameterizedTest
@@ -55,7 +36,7 @@ class CamelTest {
         "20, replyToType=Temporary"
     })
     void eachOutstandingRequestGetsItsOwnReply(int count, String options) throws Exception {
-        MqConnectionFactory factory = new MqConnectionFactory("127.0.0.1:" + broker.port());
+
         CamelContext camel = new DefaultCamelContext();
         try {
             camel.addComponent("jms", JmsComponent.jmsComponentAutoAcknowledge(factory));
@@ -70,7 +51,7 @@ class CamelTest {
                 exchanges.add(producer.processAsync(exchange));
             }
 
-            replyToAll(factory, count);
+            replyToAll(count);
 
             for (int i = 0; i < count; i++) {
                 assertThat(exchanges.get(i).get().getMessage().getBody()).isEqualTo("re: request " + i);
@@ -80,7 +61,7 @@ class CamelTest {
         }
     }
 
-    private static void replyToAll(MqConnectionFactory factory, int count) throws JMSException {
+    private static void replyToAll(int count) throws JMSException {
         try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             JMSConsumer requests = context.createConsumer(new MqQueue("requests"));
             for (int i = 0; i < count; i++) {

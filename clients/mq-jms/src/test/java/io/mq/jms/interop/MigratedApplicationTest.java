@@ -4,47 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.client.RealBroker;
 import io.mq.jms.MqConnectionFactory;
 import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
+import io.mq.jms.WithXaBroker;
 import io.mq.jms.internal.client.AttemptsCheck;
 import jakarta.jms.Connection;
 import jakarta.jms.InvalidDestinationRuntimeException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jms.connection.CachingConnectionFactory;
 
 /** Checks what an application from another broker expects of names, delivery attempts and health checks. */
 @Tag("slow")
 @Timeout(180)
-class MigratedApplicationTest {
-    private static RealBroker broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new RealBroker(directory);
-        broker.start();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        broker.stop();
-    }
+class MigratedApplicationTest extends WithXaBroker {
 
     private static MqConnectionFactory factory(String options) {
         return new MqConnectionFactory("127.0.0.1:" + broker.port() + "?idleTimeoutMillis=0" + options);

@@ -2,65 +2,40 @@ package io.mq.jms.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.client.RealBroker;
 import io.mq.client.internal.transaction.BranchId;
-import io.mq.jms.MqConnectionFactory;
-import io.mq.jms.MqQueue;
-import io.mq.jms.MqXAConnectionFactory;
+import io.mq.jms.WithXaBroker;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Receives with a new consumer for each message, as Spring's {@link JmsTemplate} does. */
 @Tag("slow")
-class TemplateReceiveTest {
+class TemplateReceiveTest extends WithXaBroker {
     private static final int WAIT_MILLIS = 60_000;
-    private static RealBroker broker;
 
-    private final Queue queue = new MqQueue("q" + UUID.randomUUID());
-    private final String url = "127.0.0.1:" + broker.port() + "?idleTimeoutMillis=0";
-    private final MqConnectionFactory factory = new MqConnectionFactory(url);
     private final JmsTemplate template = new JmsTemplate(factory);
     private final TransactionTemplate transactions = new TransactionTemplate(new JmsTransactionManager(factory));
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new RealBroker(directory);
-        broker.start();
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        broker.stop();
-    }
 
     private void send(int count, IntFunction<String> groups) {
         try (JMSContext context = factory.createContext(Session.SESSION_TRANSACTED)) {
             for (int i = 0; i < count; i++) {
                 context.createProducer()
                         .setProperty("JMSXGroupID", groups.apply(i))
-                        .send(queue, "m" + i);
+                        .send(orders, "m" + i);
             }
             context.commit();
         }
@@ -69,16 +44,16 @@ class TemplateReceiveTest {
     private void assertTemplateReceives(int count) {
         template.setReceiveTimeout(WAIT_MILLIS);
         IntStream.range(0, count)
-                .forEach(i -> assertThat(template.receiveAndConvert(queue)).isEqualTo("m" + i));
+                .forEach(i -> assertThat(template.receiveAndConvert(orders)).isEqualTo("m" + i));
     }
 
     private void assertQueueIsEmpty() {
         template.setReceiveTimeout(JmsTemplate.RECEIVE_TIMEOUT_NO_WAIT);
-        assertThat(template.receive(queue)).isNull();
+        assertThat(template.receive(orders)).isNull();
     }
 
     private String receiveOne(Session session, String selector) throws JMSException {
-        try (MessageConsumer consumer = session.createConsumer(queue, selector)) {
+        try (MessageConsumer consumer = session.createConsumer(orders, selector)) {
             return consumer.receive(WAIT_MILLIS).getBody(String.class);
         }
     }
@@ -112,7 +87,7 @@ class TemplateReceiveTest {
         XAResource resource = null;
 
         for (int i = 0; i < 3; i++) {
-            try (XAConnection connection = new MqXAConnectionFactory(url).createXAConnection()) {
+            try (XAConnection connection = factory.createXAConnection()) {
                 connection.start();
                 XASession session = connection.createXASession();
                 resource = session.getXAResource();
@@ -147,10 +122,10 @@ class TemplateReceiveTest {
         try (Connection connection = factory.createConnection()) {
             connection.start();
             Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
-            MessageConsumer first = session.createConsumer(queue);
+            MessageConsumer first = session.createConsumer(orders);
             assertThat(first.receive(WAIT_MILLIS)).isNotNull();
             first.close();
-            MessageConsumer second = session.createConsumer(queue);
+            MessageConsumer second = session.createConsumer(orders);
 
             first.close();
 

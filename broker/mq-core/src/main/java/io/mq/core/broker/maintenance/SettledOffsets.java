@@ -63,8 +63,9 @@ final class SettledOffsets {
             return shard.journal().submit(command);
         }
         long start = log.start();
-        Predicate<Skip> isCurrent = skip ->
-                scanner.skip(skip.group(), command.partition(), Math.max(start, skip.committed())) >= command.logStart();
+        Predicate<Skip> isCurrent =
+                skip -> scanner.skip(skip.group(), command.partition(), Math.max(start, skip.committed()))
+                        >= command.logStart();
         return shards.caughtUp(List.of(shards.catalog()))
                 .thenCompose(upToDate -> command.skips().stream().allMatch(isCurrent)
                         ? shard.journal().submit(command)

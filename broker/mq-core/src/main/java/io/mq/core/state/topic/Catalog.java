@@ -12,6 +12,7 @@ import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.command.topic.TopicFields;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
@@ -82,11 +83,11 @@ public final class Catalog implements StatePart {
     }
 
     public static BrokerException notFound(String field, String name) {
+        String advice = Claim.isTemporaryName(Names.requireValid(field, name, Names.CHARS_MAX))
+                ? "this temporary destination was deleted, or its connection has closed"
+                : "create it with CreateTopic or POST /api/v1/topics";
         return BrokerException.of(
-                Reason.TOPIC_NOT_FOUND,
-                "topic '%s' does not exist; create it with CreateTopic or POST /api/v1/topics"
-                        .formatted(Names.requireValid(field, name, Names.CHARS_MAX)),
-                Map.of("topic", name));
+                Reason.TOPIC_NOT_FOUND, "topic '%s' does not exist; %s".formatted(name, advice), Map.of("topic", name));
     }
 
     /**
