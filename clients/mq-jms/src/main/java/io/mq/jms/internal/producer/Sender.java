@@ -69,7 +69,7 @@ public final class Sender {
     }
 
     private <T> T using(MqDestination destination, DestinationResolver.Use<T> use) throws JMSException {
-        return JmsErrors.call(transaction::get).isPresent()
+        return JmsErrors.call(transaction).isPresent()
                 ? use.apply(scope.resolver().resolveForTransaction(destination))
                 : scope.resolver().using(destination, use);
     }
