@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +87,9 @@ class FullSocketTest {
     private void fillSocket() throws IOException {
         call("Subscribe", Map.of(), Requests.reader("t"));
         assertThat(client.await(RawHttp2.DATA)).isPresent();
+        // A status could still get through while the kernel is growing its buffers.
+        AtomicInteger unread = new AtomicInteger();
+        await().during(Duration.ofMillis(500)).until(() -> unread.getAndSet(client.unreadBytes()) == unread.get());
     }
 
     /**

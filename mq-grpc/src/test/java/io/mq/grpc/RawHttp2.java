@@ -75,6 +75,10 @@ final class RawHttp2 implements Closeable {
         return this;
     }
 
+    int unreadBytes() throws IOException {
+        return in.available();
+    }
+
     /** Grants flow control windows that exceed the TCP buffers, so that the server can fill the socket. */
     RawHttp2 withLargeWindows() throws IOException {
         int bytes = 1 << 30;
