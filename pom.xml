@@ -29,6 +29,7 @@
     <module>broker/mq-cluster</module>
     <module>mq-ejb</module>
     <module>mq-grpc</module>
+    <module>mq-kafka</module>
     <module>mq-web</module>
     <module>mq-ear</module>
     <module>packaging/mq-war</module>
@@ -71,7 +72,7 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The version of the Kafka broker and client that the benchmarks compare mq with. -->
+    <!-- The Kafka listener uses internal classes of this version, and the benchmarks compare mq with it. -->
     <kafka.version>4.4.0</kafka.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
