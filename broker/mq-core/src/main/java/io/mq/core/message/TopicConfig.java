@@ -81,6 +81,14 @@ public final class TopicConfig {
         return get(TopicSetting.LOCAL_RETENTION);
     }
 
+    public CleanupPolicy cleanupPolicy() {
+        return get(TopicSetting.CLEANUP_POLICY).orElse(CleanupPolicy.DELETE);
+    }
+
+    public boolean isCompacted() {
+        return cleanupPolicy() != CleanupPolicy.DELETE;
+    }
+
     /** Returns the retention time as reported to clients, with zero for no limit. */
     public Optional<Duration> shownRetention() {
         return retention().map(age -> age.equals(FOREVER) ? Duration.ZERO : age);
@@ -113,6 +121,7 @@ public final class TopicConfig {
         return plus(change).edited(copy -> {
             copy.remove(TopicSetting.LOCAL_RETENTION.tag(), FOREVER);
             copy.remove(TopicSetting.DESTINATION.tag(), "");
+            copy.remove(TopicSetting.KAFKA_CONFIG.tag(), KafkaTopicConfig.NONE);
         });
     }
 

@@ -26,6 +26,10 @@ public final class TopicSetting<T> {
     private static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
     private static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
     private static final Encoding<String> TEXT = new Encoding<>(String.class, Packer::add, Unpacker::nextText);
+    private static final Encoding<CleanupPolicy> POLICY =
+            new Encoding<>(CleanupPolicy.class, Packer::add, in -> in.nextOf(CleanupPolicy.values()));
+    private static final Encoding<KafkaTopicConfig> KAFKA =
+            new Encoding<>(KafkaTopicConfig.class, (out, config) -> config.pack(out), KafkaTopicConfig::unpack);
 
     private static final Map<Integer, TopicSetting<?>> BY_TAG = new LinkedHashMap<>();
 
@@ -76,6 +80,41 @@ public final class TopicSetting<T> {
             text -> text.isEmpty()
                     ? text
                     : DestinationName.parse(Packer.asStored(text)).toString());
+
+    /** Whether retention, compaction or both remove old messages. */
+    public static final TopicSetting<CleanupPolicy> CLEANUP_POLICY =
+            declare(10, 9, "cleanupPolicy", POLICY, Optional.of(CleanupPolicy.DELETE), UnaryOperator.identity());
+
+    /** How long a tombstone stays after compaction has removed the older messages of its key from every replica. */
+    public static final TopicSetting<Duration> TOMBSTONE_RETENTION = declare(
+            11,
+            9,
+            "tombstoneRetention",
+            DURATION,
+            Optional.of(Duration.ofDays(1)),
+            span -> requireMillis("tombstone_retention", span, 0));
+
+    /** How long a message is safe from compaction. */
+    public static final TopicSetting<Duration> COMPACTION_LAG_MIN = declare(
+            12,
+            9,
+            "compactionLagMin",
+            DURATION,
+            Optional.of(Duration.ZERO),
+            span -> requireMillis("compaction_lag_min", span, 0));
+
+    /** The age at which the active segment is closed, so that it can be compacted. */
+    public static final TopicSetting<Duration> COMPACTION_LAG_MAX = declare(
+            13,
+            9,
+            "compactionLagMax",
+            DURATION,
+            Optional.of(Duration.ofDays(1)),
+            span -> requireMillis("compaction_lag_max", span, 1));
+
+    /** Settings that only Kafka clients see. In a change, {@link KafkaTopicConfig#NONE} removes the setting. */
+    public static final TopicSetting<KafkaTopicConfig> KAFKA_CONFIG =
+            declare(14, 9, "kafkaConfig", KAFKA, Optional.empty(), KafkaTopicConfig::checked);
 
     private final int tag;
     private final int level;

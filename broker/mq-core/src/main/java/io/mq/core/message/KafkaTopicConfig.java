@@ -1,0 +1,46 @@
+package io.mq.core.message;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The Kafka settings of a topic that have no {@link TopicSetting} of their own. Only the Kafka listener reads them. */
+public record KafkaTopicConfig(SortedMap<String, String> values) {
+
+    public static final KafkaTopicConfig NONE = new KafkaTopicConfig(new TreeMap<>());
+
+    /** Enough for all of Kafka's topic settings. Every shard keeps a copy in memory. */
+    public static final int BYTES_MAX = 2 << 10;
+
+    public KafkaTopicConfig {
+        SortedMap<String, String> stored = new TreeMap<>();
+        values.forEach((name, value) -> stored.put(Packer.asStored(name), Packer.asStored(value)));
+        values = Collections.unmodifiableSortedMap(stored);
+    }
+
+    public Optional<String> find(String name) {
+        return Optional.ofNullable(values.get(name));
+    }
+
+    KafkaTopicConfig checked() {
+        int bytes = Packer.sizeOf(this::pack);
+        if (bytes > BYTES_MAX) {
+            throw Bounds.invalid(
+                    "config.kafka_config", "must have at most %d bytes, found %d".formatted(BYTES_MAX, bytes));
+        }
+        return this;
+    }
+
+    void pack(Packer out) {
+        out.addAll(values.entrySet(), entry -> out.add(entry.getKey()).add(entry.getValue()));
+    }
+
+    static KafkaTopicConfig unpack(Unpacker in) {
+        SortedMap<String, String> values = new TreeMap<>();
+        in.nextList(() -> Map.entry(in.nextText(), in.nextText()))
+                .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+        return new KafkaTopicConfig(values);
+    }
+}
