@@ -89,8 +89,8 @@ public enum CommandType {
     DELETE_FENCED_GROUP(112, FeatureLevels.RELEASE_0_4, Proposer.LEADER),
     TRIM(113, FeatureLevels.RELEASE_0_4, Proposer.LEADER),
     PURGE_QUEUE(114, FeatureLevels.RELEASE_0_4, Proposer.LEADER),
-    CREATE_TAGGED_TOPIC(115, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    ALTER_TAGGED_TOPIC(116, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    CREATE_TAGGED_TOPIC(115, FeatureLevels.RELEASE_0_5, Proposer.ANY_NODE),
+    ALTER_TAGGED_TOPIC(116, FeatureLevels.RELEASE_0_5, Proposer.ANY_NODE),
     PUT_TAGGED_TOPIC(117, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     DELETE_FILTERED(120, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
 

@@ -177,6 +177,11 @@ public final class TopicSetting<T> {
         return defaultValue;
     }
 
+    /** Returns the topic's value or the default. Only for a setting that has a {@link #defaultValue}. */
+    public T valueIn(TopicConfig config) {
+        return config.get(this).orElseGet(defaultValue::orElseThrow);
+    }
+
     T checked(T value) {
         return check.apply(value);
     }

@@ -10,6 +10,7 @@ import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.LagScanner;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
@@ -178,6 +179,7 @@ final class RetentionEnforcer {
                                 .filter(log -> log.start() < log.end())
                                 .filter(log -> mayExpire(topic, id, log)
                                         || settled.mayDelete(topic, id, log)
+                                        || topic.config().isCompacted()
                                         || mayBeDeletedEarly(topic)
                                         || isTemporary(topic))
                                 .isPresent());
@@ -272,6 +274,9 @@ final class RetentionEnforcer {
 
     private long startOfPartition(Topic topic, PartitionId id, SegmentLog log) throws IOException {
         TopicConfig config = topic.config();
+        if (config.cleanupPolicy() == CleanupPolicy.COMPACT) {
+            return log.start();
+        }
         long newStart = Retention.newStart(
                 log,
                 config.retention().orElse(defaults.retention()),

@@ -125,8 +125,27 @@ public final class BatchPublisher {
         } catch (InvalidBatchException e) {
             throw refused("batch." + e.getMessage());
         }
-        if (topic.config().validateCompressed().orElse(false)) {
+        if (decompresses(topic)) {
             requireValidDecompressed(topic, batch, recordBytesMax);
+        }
+        if (topic.config().isCompacted()) {
+            CompactedRecords.requireValid(topic, batch);
+        }
+    }
+
+    /** Returns whether {@link #requireValid} decompresses the topic's batches. */
+    public static boolean decompresses(Topic topic) {
+        return topic.config().validateCompressed().orElse(false)
+                || topic.config().isCompacted();
+    }
+
+    /** Refuses round-robin on a compacted topic, where a tombstone could miss the partition that has its key. */
+    public static void requireMayChoosePartition(Topic topic) {
+        if (topic.config().isCompacted() && topic.partitions() > 1) {
+            throw Bounds.invalid(
+                    "partition",
+                    "must be set for a batch, because topic '%s' is compacted and each key must stay in one partition"
+                            .formatted(topic.name()));
         }
     }
 
@@ -154,6 +173,7 @@ public final class BatchPublisher {
                     "partition must be set: a producer's sequence belongs to one partition",
                     Map.of("field", "partition"));
         }
+        requireMayChoosePartition(topic);
         return topic.partition(partitioner.choose(Optional.empty(), topic.partitions()));
     }
 

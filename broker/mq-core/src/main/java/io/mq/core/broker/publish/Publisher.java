@@ -57,11 +57,12 @@ public final class Publisher {
 
     private CompletableFuture<Published> publish(Topic topic, PublishRequest request) {
         appender.requireAvailable(request.durability());
-        requireWithinLimits(topic, request.record());
         if (request.isDeadLetter()) {
+            requireSize(topic, request.record());
             return topics.createDeadLetterTopic(topic)
                     .thenCompose(dlq -> append(dlq, OptionalInt.of(0), request.record(), request.due()));
         }
+        requireWithinLimits(topic, request.record());
         return append(topic, request.partition(), request.record(), request.due());
     }
 
@@ -104,7 +105,15 @@ public final class Publisher {
         return shards.withTopic(topicName, topic -> new ScheduleCanceller(shards, topic).cancel(messages));
     }
 
+    /** @throws BrokerException if the topic does not accept the message */
     public void requireWithinLimits(Topic topic, Record record) {
+        requireSize(topic, record);
+        if (topic.config().isCompacted()) {
+            CompactedRecords.requireValid(topic, record);
+        }
+    }
+
+    private void requireSize(Topic topic, Record record) {
         int messageBytesMax = limits.messageBytesMax(topic);
         require(
                 record.sizeInBytes() <= messageBytesMax,

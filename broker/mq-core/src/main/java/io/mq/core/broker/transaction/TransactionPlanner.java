@@ -110,6 +110,9 @@ public final class TransactionPlanner {
         PartitionId partition = Catalog.require(topic, unkeyed);
         if (publish.batch().isPresent()) {
             batchPublisher.requireValid(topic, publish.batch().get());
+            if (publish.partition().isEmpty()) {
+                BatchPublisher.requireMayChoosePartition(topic);
+            }
             return Map.of(partition, publish.batch().get());
         }
         Map<PartitionId, List<Record>> records = new HashMap<>();
@@ -191,7 +194,7 @@ public final class TransactionPlanner {
             }
             batchesOf(topic, publish).forEach((partition, batch) -> {
                 // Validation decompresses on the caller's event loop, so the size limit must bound that work too.
-                boolean isDecompressed = topic.config().validateCompressed().orElse(false);
+                boolean isDecompressed = BatchPublisher.decompresses(topic);
                 addBytes(Math.max(batch.sizeInBytes(), isDecompressed ? batch.uncompressedSize() : 0));
                 PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
                 int shard = topic.shardOf(partition.partition());
