@@ -2,6 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.mq.MqKafkaPeer;
 import io.mq.bench.peers.mq.MqPeer;
 import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Topics;
@@ -57,7 +58,9 @@ final class PeerLoadCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Peer peer = broker.equals(Peers.MQ.name()) || broker.equals(MqPeer.BASELINE)
                 ? Peers.MQ
-                : Peers.find(broker, tuning.peers()).orElseThrow();
+                : broker.equals(MqKafkaPeer.NAME)
+                        ? tuning.mqWithKafkaClient()
+                        : Peers.find(broker, tuning.peers()).orElseThrow();
         try (BrokerClient client = peer.connect(addresses)) {
             MeasurementBudget budget = new MeasurementBudget(measured, isQuick);
             Topics topics = new Topics(client);

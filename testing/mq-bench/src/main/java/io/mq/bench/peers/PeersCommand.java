@@ -2,6 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.peers.kafka.KafkaPeer;
 import io.mq.bench.peers.workload.Workload;
 import java.util.Arrays;
 import java.util.List;
@@ -38,8 +39,18 @@ public final class PeersCommand extends SideBySideCommand {
             paramLabel = "PEER",
             converter = ToPeerName.class,
             description = "Brokers to compare with: kafka, kafka-fsync, nats. Default: all that are available"
-                    + " on this machine.")
-    private List<String> peers = Peers.OTHERS.stream().map(Peer::name).toList();
+                    + " on this machine; with --kafka-client: kafka, kafka-fsync.")
+    private List<String> peers = List.of();
+
+    @Option(
+            names = "--kafka-client",
+            description = "Measure mq through its Kafka listener, with the same client and settings as Kafka.")
+    private boolean usesKafkaClient;
+
+    @Override
+    Peer mq(Tuning tuned) {
+        return usesKafkaClient ? tuned.mqWithKafkaClient() : Peers.MQ;
+    }
 
     @Override
     List<Workload> workloads(Topology topology) {
@@ -48,7 +59,13 @@ public final class PeersCommand extends SideBySideCommand {
 
     @Override
     List<String> peers() {
-        return peers;
+        if (!peers.isEmpty()) {
+            return peers;
+        }
+        return Peers.OTHERS.stream()
+                .filter(peer -> !usesKafkaClient || peer instanceof KafkaPeer)
+                .map(Peer::name)
+                .toList();
     }
 
     static final class ToWorkload implements ITypeConverter<Workload> {

@@ -58,6 +58,11 @@ abstract class SideBySideCommand implements Callable<Integer> {
     /** Returns the names of the brokers to compare mq with. */
     abstract List<String> peers();
 
+    /** Returns mq, with the client that it is measured with. */
+    Peer mq(Tuning tuned) {
+        return Peers.MQ;
+    }
+
     @Override
     public Integer call() throws Exception {
         PrintStream comments = isJsonWanted ? System.err : System.out;
@@ -114,7 +119,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
     }
 
     private List<Peer> availableBrokers(boolean needsQueues, PrintStream comments) {
-        List<Peer> present = new ArrayList<>(List.of(Peers.MQ));
+        List<Peer> present = new ArrayList<>(List.of(mq(tuning)));
         List<Peer> tuned = tuning.peers();
         for (String name : peers().stream().distinct().toList()) {
             Peer peer = Peers.find(name, tuned).orElseThrow();

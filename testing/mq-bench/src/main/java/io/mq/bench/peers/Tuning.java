@@ -3,6 +3,7 @@ package io.mq.bench.peers;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.kafka.KafkaPeer;
+import io.mq.bench.peers.mq.MqKafkaPeer;
 import io.mq.bench.peers.nats.NatsPeer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,6 +45,11 @@ final class Tuning {
     List<Peer> peers() {
         return List.of(
                 KafkaPeer.withDefaults(kafkaProducer), KafkaPeer.withFsync(kafkaProducer), new NatsPeer(natsInFlight));
+    }
+
+    /** Returns mq as it is measured with Kafka's client. */
+    Peer mqWithKafkaClient() {
+        return new MqKafkaPeer(KafkaPeer.withDefaults(kafkaProducer));
     }
 
     /** Returns these options as command-line arguments for a child process. */

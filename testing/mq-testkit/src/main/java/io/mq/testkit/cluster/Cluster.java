@@ -38,6 +38,8 @@ public final class Cluster implements Closeable {
         DISKS,
         /** Each node runs with a {@link FaultShim}. */
         SHIMS,
+        /** Each node opens its Kafka listener. */
+        KAFKA,
         /** Records a {@link ClassArchive} first. This takes half a minute, but speeds up every later node start. */
         QUICK_STARTS,
         /** All connections use TLS, and clients must authenticate. */
@@ -59,7 +61,11 @@ public final class Cluster implements Closeable {
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster(network);
         try {
-            ServerOptions common = features.contains(Feature.QUICK_STARTS) ? withClassArchive(options) : options;
+            boolean hasKafka = features.contains(Feature.KAFKA);
+            ServerOptions common = hasKafka ? options.withKafka() : options;
+            if (features.contains(Feature.QUICK_STARTS)) {
+                common = withClassArchive(common);
+            }
             List<NodeAddress> addresses = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 addresses.add(NodeAddress.choose(i, network.host(i)));
@@ -70,6 +76,9 @@ public final class Cluster implements Closeable {
                                 options.directory().resolve(own.id()))
                         .launchedBy(network.commandPrefix(i))
                         .withArguments(arguments(own, addresses));
+                if (hasKafka) {
+                    nodeOptions = nodeOptions.withKafka(network.host(i));
+                }
                 Optional<SmallDisk> disk =
                         features.contains(Feature.DISKS) ? Optional.of(disk(nodeOptions)) : Optional.empty();
                 cluster.nodes.add(new Node(i, own, nodeOptions, disk));

@@ -65,6 +65,11 @@ public final class Node {
         return address.grpc();
     }
 
+    /** Returns the Kafka listener's {@code host:port}. The cluster must have {@link Cluster.Feature#KAFKA}. */
+    public String kafkaAddress() {
+        return options.kafkaAddress();
+    }
+
     public String httpUrl() {
         return (authority.isPresent() ? "https://" : "http://") + address.http();
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,7 @@ public record ServerOptions(
         List<String> launcher) {
 
     private static final String JAR_PROPERTY = "mq.system.server-jar";
+    private static final String KAFKA_ADDRESS = "mq.kafka.addr";
 
     /**
      * The system property that holds the JVM options of {@code ./mq server}. The last option may be a Java argument
@@ -155,6 +157,21 @@ public record ServerOptions(
     /** Keeps the gRPC port across restarts, so that clients can reconnect. */
     public ServerOptions withFixedGrpcPort() throws IOException {
         return withArguments("--addr", "127.0.0.1:" + Ports.free(), "--http-addr", "127.0.0.1:0", "--data-dir", "data");
+    }
+
+    /** Opens the Kafka listener on a loopback port that is kept across restarts. */
+    public ServerOptions withKafka() {
+        return withKafka("127.0.0.1");
+    }
+
+    /** Opens the Kafka listener on the given host. A new group does not wait for more members before it starts. */
+    public ServerOptions withKafka(String host) {
+        return with(KAFKA_ADDRESS, host + ":" + Ports.free()).with("mq.kafka.initial-rebalance-delay", "0s");
+    }
+
+    /** Returns the {@code host:port} that {@link #withKafka} chose. */
+    public String kafkaAddress() {
+        return Objects.requireNonNull(settings.get(KAFKA_ADDRESS), "the Kafka listener is not enabled");
     }
 
     public Path dataDirectory() {

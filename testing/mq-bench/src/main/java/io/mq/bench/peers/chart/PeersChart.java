@@ -7,13 +7,14 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Charts the results of {@code mq bench peers}, with one panel per workload and one bar per broker. */
 public final class PeersChart {
 
-    /** The name of the broker whose bars are highlighted. */
-    private static final String OWN = "mq";
+    /** The names of the broker whose bars are highlighted, with its own client and with Kafka's. */
+    private static final Set<String> OWN = Set.of("mq", "mq-kafka");
 
     private PeersChart() {}
 
@@ -60,7 +61,7 @@ public final class PeersChart {
 
     private static List<String> others(Map<String, String> durabilities) {
         return durabilities.keySet().stream()
-                .filter(broker -> !broker.equals(OWN))
+                .filter(broker -> !OWN.contains(broker))
                 .toList();
     }
 
@@ -73,8 +74,7 @@ public final class PeersChart {
                 title,
                 "%s, %s is better".formatted(any.unit(), better),
                 results.stream()
-                        .map(result -> new Bar(
-                                result.broker(), result.value(), result.broker().equals(OWN)))
+                        .map(result -> new Bar(result.broker(), result.value(), OWN.contains(result.broker())))
                         .toList());
     }
 }

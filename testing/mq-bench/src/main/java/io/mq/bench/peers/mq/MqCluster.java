@@ -4,6 +4,7 @@ import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.Cluster.Feature;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.Node;
 import io.mq.testkit.cluster.StuckException;
@@ -11,6 +12,7 @@ import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Starts an mq cluster. */
 final class MqCluster {
@@ -20,8 +22,15 @@ final class MqCluster {
 
     private MqCluster() {}
 
-    static RunningBroker start(ServerOptions options, Topology topology, CleanupStack cleanup) throws IOException {
-        Cluster cluster = cleanup.register(() -> launch(options, topology));
+    /** @param address selects the address that clients use */
+    static RunningBroker start(
+            ServerOptions options,
+            Topology topology,
+            Set<Feature> features,
+            Function<Node, String> address,
+            CleanupStack cleanup)
+            throws IOException {
+        Cluster cluster = cleanup.register(() -> launch(options, topology, features));
         try {
             cluster.awaitReady(READY_LIMIT);
         } catch (StuckException e) {
@@ -30,13 +39,13 @@ final class MqCluster {
             throw interrupted(e);
         }
         return new RunningBroker(
-                cluster.nodes().stream().map(Node::grpcAddress).toList(),
+                cluster.nodes().stream().map(address).toList(),
                 cluster.nodes().stream().map(Node::pid).toList());
     }
 
-    private static Cluster launch(ServerOptions options, Topology topology) throws IOException {
+    private static Cluster launch(ServerOptions options, Topology topology, Set<Feature> features) throws IOException {
         try {
-            return Cluster.launch(options, new LoopbackNetwork(), topology.nodes(), Set.of());
+            return Cluster.launch(options, new LoopbackNetwork(), topology.nodes(), features);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }

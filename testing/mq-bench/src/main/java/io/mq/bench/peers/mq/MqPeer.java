@@ -7,6 +7,7 @@ import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.testkit.cluster.Node;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 
 /** mq with the same settings as {@code ./mq server}. */
 public final class MqPeer implements Peer {
@@ -89,7 +91,9 @@ public final class MqPeer implements Peer {
     public RunningBroker start(Path directory, Topology topology, CleanupStack cleanup) throws IOException {
         ServerOptions shipped = ServerOptions.in(directory).asShipped();
         ServerOptions options = baselineJar.map(shipped::withJar).orElse(shipped);
-        return topology.isCluster() ? MqCluster.start(options, topology, cleanup) : startAlone(options, cleanup);
+        return topology.isCluster()
+                ? MqCluster.start(options, topology, Set.of(), Node::grpcAddress, cleanup)
+                : startAlone(options, cleanup);
     }
 
     private static RunningBroker startAlone(ServerOptions options, CleanupStack cleanup) throws IOException {
