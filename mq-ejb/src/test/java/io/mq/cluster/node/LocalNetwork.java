@@ -124,7 +124,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 node.shards(),
                 FeatureLevels.FIRST,
                 FeatureLevels.FIRST,
-                node.masterKeys());
+                node.masterKeys(),
+                node.kafka());
     }
 
     CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {

@@ -6,6 +6,7 @@ import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.file.FsyncLatency;
 import io.mq.core.storage.DataDirectory;
 import io.mq.core.task.BackgroundTask;
@@ -302,11 +303,15 @@ final class ClusterMaintenance {
         return others;
     }
 
-    // --- requests from other nodes, run on the maintenance thread ---
+    // --- requests from other threads, run on the maintenance thread ---
 
     void setDraining(boolean isDraining) {
         LOG.log(Level.INFO, isDraining ? "This node is draining" : "This node is no longer draining");
         announce(self.withDraining(isDraining));
+    }
+
+    void setKafkaAddress(Optional<HostAndPort> address) {
+        announce(self.withKafka(address));
     }
 
     /** Records that this node was removed from the cluster, and stops Ratis. */

@@ -22,6 +22,7 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.FeatureLevels;
@@ -181,7 +182,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 shards,
                 FeatureLevels.NEWEST,
                 FeatureLevels.FIRST,
-                masterKeys);
+                masterKeys,
+                Optional.empty());
     }
 
     @Override
@@ -551,6 +553,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public ClusterOperations operations() {
         return administrator;
+    }
+
+    @Override
+    public KafkaDirectory kafkaDirectory() {
+        return new PeerListeners(peers, maintenance, this::runOnMaintenanceThread);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.UUID;
  * @param knownLevel the highest feature level that the node's version supports
  * @param reachedLevel the cluster's feature level, as known to the node
  * @param masterKeys the ids of the node's master keys
+ * @param kafka the advertised address of the node's Kafka listener; empty while none is open
  */
 public record NodeInfo(
         NodeAddresses addresses,
@@ -36,7 +38,8 @@ public record NodeInfo(
         int shards,
         int knownLevel,
         int reachedLevel,
-        Set<Long> masterKeys) {
+        Set<Long> masterKeys,
+        Optional<HostAndPort> kafka) {
 
     public String nodeId() {
         return addresses.nodeId();
@@ -73,22 +76,27 @@ public record NodeInfo(
                 shards,
                 knownLevel,
                 reachedLevel,
-                masterKeys);
+                masterKeys,
+                kafka);
     }
 
     NodeInfo withDraining(boolean draining) {
-        return with(draining, isFit, reachedLevel);
+        return with(draining, isFit, reachedLevel, kafka);
     }
 
     NodeInfo withFitness(boolean fit) {
-        return with(isDraining, fit, reachedLevel);
+        return with(isDraining, fit, reachedLevel, kafka);
     }
 
     NodeInfo withLevel(int reached) {
-        return with(isDraining, isFit, reached);
+        return with(isDraining, isFit, reached, kafka);
     }
 
-    private NodeInfo with(boolean draining, boolean fit, int reached) {
+    NodeInfo withKafka(Optional<HostAndPort> address) {
+        return with(isDraining, isFit, reachedLevel, address);
+    }
+
+    private NodeInfo with(boolean draining, boolean fit, int reached, Optional<HostAndPort> kafkaAddress) {
         return new NodeInfo(
                 addresses,
                 peerId,
@@ -101,7 +109,8 @@ public record NodeInfo(
                 shards,
                 knownLevel,
                 reached,
-                masterKeys);
+                masterKeys,
+                kafkaAddress);
     }
 
     public byte[] encoded() {
@@ -125,6 +134,8 @@ public record NodeInfo(
             }
             out.writeBoolean(addresses.takesTls());
             out.writeUTF(addresses.zone());
+            out.writeUTF(kafka.map(HostAndPort::host).orElse(""));
+            out.writeInt(kafka.map(HostAndPort::port).orElse(0));
         });
     }
 
@@ -144,9 +155,13 @@ public record NodeInfo(
         int knownLevel = levelFrom(in);
         int reachedLevel = levelFrom(in);
         Set<Long> masterKeys = masterKeysFrom(in);
-        // Older versions do not send the TLS flag or the zone.
+        // Older versions do not send the TLS flag, the zone or the Kafka address.
         boolean takesTls = in.available() > 0 && in.readBoolean();
         String zone = in.available() > 0 ? in.readUTF() : "";
+        Optional<HostAndPort> kafka = Optional.empty();
+        if (in.available() > 0) {
+            kafka = Optional.of(new HostAndPort(in.readUTF(), in.readInt())).filter(address -> address.port() > 0);
+        }
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls, zone),
                 peerId,
@@ -159,7 +174,8 @@ public record NodeInfo(
                 shards,
                 knownLevel,
                 reachedLevel,
-                masterKeys);
+                masterKeys,
+                kafka);
     }
 
     /** Reads a feature level. Old nodes do not send this field, so a missing field means the first level. */

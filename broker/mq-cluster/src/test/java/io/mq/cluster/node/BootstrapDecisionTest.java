@@ -34,7 +34,8 @@ class BootstrapDecisionTest {
                 1,
                 FeatureLevels.NEWEST,
                 FeatureLevels.FIRST,
-                node.masterKeys());
+                node.masterKeys(),
+                node.kafka());
     }
 
     private static ClusterConfig listed() {

@@ -58,6 +58,7 @@ public final class NodeInfos {
                 shards,
                 knownLevel,
                 reachedLevel,
-                Set.of());
+                Set.of(),
+                Optional.empty());
     }
 }

@@ -140,7 +140,8 @@ class VoterCoordinatorTest {
                     1,
                     1,
                     1,
-                    Set.of());
+                    Set.of(),
+                    Optional.empty());
             nodes.add(NodeInfo.decode(node.encoded()));
         }
         return nodes;
@@ -149,7 +150,8 @@ class VoterCoordinatorTest {
     @Test
     void nodeOfOlderVersionHasNoZone() throws IOException {
         byte[] bytes = inZones("a").get(0).encoded();
-        byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "a".length());
+        int kafkaBytes = Short.BYTES + Integer.BYTES;
+        byte[] older = Arrays.copyOf(bytes, bytes.length - kafkaBytes - Short.BYTES - "a".length());
         assertThat(NodeInfo.decode(older)).isEqualTo(inZones("").get(0));
     }
 

@@ -12,6 +12,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Delivery;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.cluster.NodeResources;
 import io.mq.core.deletion.DeletionReason;
@@ -228,6 +229,10 @@ public final class BrokerStatus {
 
     public void setGrpcAddresses(List<InetSocketAddress> addresses) {
         grpcAddresses = List.copyOf(addresses);
+    }
+
+    public KafkaDirectory kafkaDirectory() {
+        return membership.map(NodeMembership::kafkaDirectory).orElse(KafkaDirectory.ALONE);
     }
 
     public String version() {

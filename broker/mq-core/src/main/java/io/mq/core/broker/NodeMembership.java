@@ -7,6 +7,7 @@ import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.BrokerClock;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
@@ -99,6 +100,10 @@ public interface NodeMembership {
     boolean isMember();
 
     ClusterOperations operations();
+
+    default KafkaDirectory kafkaDirectory() {
+        return KafkaDirectory.ALONE;
+    }
 
     ClusterStatistics statistics();
 

@@ -24,6 +24,17 @@ public record KafkaTopicConfig(SortedMap<String, String> values) {
         return Optional.ofNullable(values.get(name));
     }
 
+    /**
+     * Applies a change, in which an empty value removes its name and {@link #NONE} removes all. The state machine merges,
+     * so that concurrent changes of different names both take effect.
+     */
+    KafkaTopicConfig with(KafkaTopicConfig change) {
+        SortedMap<String, String> merged = new TreeMap<>(change.values.isEmpty() ? change.values : values);
+        merged.putAll(change.values);
+        merged.values().removeIf(String::isEmpty);
+        return new KafkaTopicConfig(merged).checked();
+    }
+
     KafkaTopicConfig checked() {
         int bytes = Packer.sizeOf(this::pack);
         if (bytes > BYTES_MAX) {

@@ -21,6 +21,14 @@ public final class TopicConfig {
     public static final long UNLIMITED = Long.MAX_VALUE;
     public static final TopicConfig DEFAULTS = new TopicConfig(new TreeMap<>());
 
+    /** The feature level of mq 0.5, whose tagged fields are the first layout that can hold a reset. */
+    private static final int RESET_LEVEL = 9;
+
+    /** Stands in a change for the value of a setting that it resets. */
+    private enum Marker {
+        RESET
+    }
+
     /** The checked values, by the tags of their settings. */
     private final SortedMap<Integer, Object> values;
 
@@ -58,7 +66,16 @@ public final class TopicConfig {
     }
 
     public <T> Optional<T> get(TopicSetting<T> setting) {
-        return Optional.ofNullable(setting.cast(values.get(setting.tag())));
+        return resets(setting) ? Optional.empty() : Optional.ofNullable(setting.cast(values.get(setting.tag())));
+    }
+
+    /** Returns a copy of this change that also resets a setting, so that the topic follows the default again. */
+    public TopicConfig withReset(TopicSetting<?> setting) {
+        return edited(copy -> copy.put(setting.tag(), Marker.RESET));
+    }
+
+    public boolean resets(TopicSetting<?> setting) {
+        return values.get(setting.tag()) == Marker.RESET;
     }
 
     public Optional<Duration> retention() {
@@ -106,7 +123,8 @@ public final class TopicConfig {
     /** Returns the highest feature level of the settings that are present, or 0 if there are none. */
     public int level() {
         return values.keySet().stream()
-                .mapToInt(tag -> TopicSetting.of(tag).level())
+                .map(TopicSetting::of)
+                .mapToInt(setting -> resets(setting) ? Math.max(RESET_LEVEL, setting.level()) : setting.level())
                 .max()
                 .orElse(0);
     }
@@ -116,9 +134,16 @@ public final class TopicConfig {
         return edited(copy -> copy.put(setting.tag(), setting.checked(value)));
     }
 
-    /** Applies a requested change: like {@link #plus}, but a value that stands for "none" removes its setting. */
+    /**
+     * Applies a requested change: like {@link #plus}, but a reset or a value that stands for "none" removes its setting,
+     * and Kafka settings are {@linkplain KafkaTopicConfig#with merged}.
+     */
     public TopicConfig with(TopicConfig change) {
+        KafkaTopicConfig kafka = get(TopicSetting.KAFKA_CONFIG).orElse(KafkaTopicConfig.NONE);
         return plus(change).edited(copy -> {
+            copy.values().removeIf(value -> value == Marker.RESET);
+            change.get(TopicSetting.KAFKA_CONFIG)
+                    .ifPresent(changed -> copy.put(TopicSetting.KAFKA_CONFIG.tag(), kafka.with(changed)));
             copy.remove(TopicSetting.LOCAL_RETENTION.tag(), FOREVER);
             copy.remove(TopicSetting.DESTINATION.tag(), "");
             copy.remove(TopicSetting.KAFKA_CONFIG.tag(), KafkaTopicConfig.NONE);
@@ -149,10 +174,19 @@ public final class TopicConfig {
         return new TopicConfig(copy);
     }
 
-    /** Writes the number of settings that are present, and then the tag and value of each, by ascending tag. */
+    /**
+     * Writes the number of settings that are present, and then the tag and value of each, by ascending tag. A reset is the
+     * negated tag, without a value.
+     */
     public void pack(Packer out) {
         out.add(values.size());
-        values.forEach((tag, value) -> TopicSetting.of(tag).pack(out, value));
+        values.forEach((tag, value) -> {
+            if (value == Marker.RESET) {
+                out.add(-tag);
+            } else {
+                TopicSetting.of(tag).pack(out, value);
+            }
+        });
     }
 
     /** Reads tagged settings. An unknown tag is an error, because a replica that skipped it would diverge. */
@@ -160,7 +194,8 @@ public final class TopicConfig {
         SortedMap<Integer, Object> values = new TreeMap<>();
         for (int rest = in.nextInt(); rest > 0; rest--) {
             int tag = in.nextInt();
-            values.put(tag, TopicSetting.of(tag).unpackValue(in));
+            TopicSetting<?> setting = TopicSetting.of(Math.abs(tag));
+            values.put(setting.tag(), tag < 0 ? Marker.RESET : setting.unpackValue(in));
         }
         return new TopicConfig(values);
     }

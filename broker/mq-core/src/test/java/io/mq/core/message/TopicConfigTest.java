@@ -3,13 +3,17 @@ package io.mq.core.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +61,36 @@ class TopicConfigTest {
     @Test
     void retentionIsKeptInWholeMilliseconds() {
         assertThat(retention(Duration.ofNanos(1_500_000))).isEqualTo(retention(Duration.ofMillis(1)));
+    }
+
+    private static TopicConfig kafka(Map<String, String> values) {
+        return TopicConfig.DEFAULTS.with(TopicSetting.KAFKA_CONFIG, new KafkaTopicConfig(new TreeMap<>(values)));
+    }
+
+    @Test
+    void storedResetRemovesOnlyItsSettingAndNeedsTheTaggedLayout() {
+        TopicConfig change = bytes(5).withReset(TopicSetting.RETENTION);
+        ByteBuffer stored = ByteBuffer.allocate(Packer.sizeOf(change::pack));
+        change.pack(new Packer(stored));
+
+        TopicConfig read = TopicConfig.unpack(new Unpacker(stored.flip()));
+
+        assertThat(read).isEqualTo(change);
+        assertThat(read.retention()).isEmpty();
+        assertThat(read.level()).isEqualTo(FeatureLevels.RELEASE_0_5);
+        assertThat(retention(Duration.ofDays(1)).plus(messageMax(7)).with(read))
+                .isEqualTo(bytes(5).plus(messageMax(7)));
+    }
+
+    @Test
+    void changeMergesKafkaSettings() {
+        TopicConfig config = kafka(Map.of("a", "1", "b", "2"));
+
+        assertThat(config.with(kafka(Map.of("b", "", "c", "3")))).isEqualTo(kafka(Map.of("a", "1", "c", "3")));
+        assertThat(config.with(kafka(Map.of("a", "", "b", "")))).isEqualTo(TopicConfig.DEFAULTS);
+        assertThat(config.with(kafka(Map.of()))).isEqualTo(TopicConfig.DEFAULTS);
+        String half = "x".repeat(KafkaTopicConfig.BYTES_MAX / 2);
+        assertRefused(() -> kafka(Map.of("a", half)).with(kafka(Map.of("b", half))), "config.kafka_config");
     }
 
     @Test

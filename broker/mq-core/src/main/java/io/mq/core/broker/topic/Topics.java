@@ -87,7 +87,18 @@ public final class Topics {
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Created> create(String name, int partitions, TopicConfig requested) {
+        validateCreation(name, partitions, requested);
         // Apply the request as a change to the defaults, so that a value meaning "remove" is stored as unset.
+        TopicConfig config = TopicConfig.DEFAULTS.with(requested);
+        int wanted = Math.max(1, partitions);
+        return levels.raiseIfNew()
+                .thenCompose(raised -> journal.submit(new CreateTopicCommand(
+                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings())))
+                .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
+    }
+
+    /** Throws if {@link #create} would reject the request immediately. Changes nothing. */
+    public void validateCreation(String name, int partitions, TopicConfig requested) {
         TopicConfig config = TopicConfig.DEFAULTS.with(requested);
         Names.requireValid("name", name, limits.nameCharsMax());
         int wanted = partitions == 0 ? 1 : partitions;
@@ -98,10 +109,6 @@ public final class Topics {
         if (state.topic(name).isEmpty()) {
             requireCapacityFor(1, wanted, wanted);
         }
-        return levels.raiseIfNew()
-                .thenCompose(raised -> journal.submit(new CreateTopicCommand(
-                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings())))
-                .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
     }
 
     /** Returns a topic's dead-letter topic, and creates it with one partition if it does not exist. */
@@ -142,6 +149,13 @@ public final class Topics {
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Topic> alter(String name, int partitions, TopicConfig change) {
+        Topic topic = validateChange(name, partitions, change);
+        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change, hasTaggedSettings()))
+                .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
+    }
+
+    /** Returns the unchanged topic, or throws if {@link #alter} would reject the request immediately. */
+    public Topic validateChange(String name, int partitions, TopicConfig change) {
         Topic topic = state.requireTopic("name", name);
         requireNotNegative(partitions);
         requireWithinLimits(change);
@@ -149,8 +163,7 @@ public final class Topics {
         if (partitions > topic.partitions()) {
             requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
-        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change, hasTaggedSettings()))
-                .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
+        return topic;
     }
 
     /** Returns a warning if {@link #alter} with this number would add partitions. */
@@ -191,6 +204,20 @@ public final class Topics {
                 // Report success even if the deletion did not reach every shard. The catalog has recorded the deletion,
                 // so each shard's leader will apply it later.
                 .thenCompose(deleted -> propagator.delete(deleted).handle((reported, failure) -> deleted));
+    }
+
+    /** Looks a topic up in this node's state, which can lag. */
+    public Optional<Topic> find(String name) {
+        return state.topic(name);
+    }
+
+    /** Like {@link #find(String)}, by id. */
+    public Optional<Topic> find(int id) {
+        return state.topic(id);
+    }
+
+    public TopicDefaults defaults() {
+        return defaults;
     }
 
     /** Returns all topics, sorted by name. */
