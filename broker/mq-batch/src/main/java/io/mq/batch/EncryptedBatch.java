@@ -96,8 +96,8 @@ public final class EncryptedBatch {
     }
 
     /**
-     * Decrypts a batch into {@code target}. The result is the producer's original batch, with the offset, time and
-     * epoch that were set after encryption.
+     * Decrypts a batch into {@code target}. The result is the producer's original batch, with the offset and times
+     * that were set after encryption.
      *
      * @param batch an encrypted batch on the heap, which is not modified
      * @param target a heap buffer with at least {@link #decryptedSize} bytes remaining. Its position advances past the

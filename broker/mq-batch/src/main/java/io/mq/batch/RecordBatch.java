@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
  * message {@code mq.RecordBatch}, framed as an element of a {@code repeated RecordBatch batches = 1} field. A range of
  * a segment file can therefore be sent unchanged as the body of a response that lists batches.
  *
- * <p>All header fields have a fixed width, so the server can <em>stamp</em> its own fields (offset, time and epoch) by
+ * <p>All header fields have a fixed width, so the server can <em>stamp</em> its own fields (offset and times) by
  * overwriting them in place. There are two checksums. The producer's checksum covers the records and reaches the
  * consumer unchanged. The server's checksum covers the header, including the producer's checksum.
  *
@@ -23,10 +23,11 @@ import java.util.zip.CRC32C;
  * <tr><td>10</td><td>15 + 4</td><td>2 magic: 'M' 'Q' 'B' and the format version, 1</td></tr>
  * <tr><td>15</td><td>19 + 8</td><td>3 base_offset: the offset of the first record; stamped</td></tr>
  * <tr><td>24</td><td>21 + 8</td><td>4 append_time: milliseconds since 1970; stamped</td></tr>
- * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: stamped. A producer may send {@link #NO_TTL} here</td></tr>
- * <tr><td>38</td><td>35 + 4</td><td>6 count: the number of records, at least 1</td></tr>
- * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks a {@link EncryptedBatch}, and the
- * other bits are 0</td></tr>
+ * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: the {@link TimeBound}; stamped. A producer may send
+ * {@link TimeBound#NO_TTL} here</td></tr>
+ * <tr><td>38</td><td>35 + 4</td><td>6 count: the number of offsets, at least 1</td></tr>
+ * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks an {@link EncryptedBatch}, bit 4
+ * marks a {@linkplain SparseBatchBuilder sparse batch}, and the other bits are 0</td></tr>
  * <tr><td>48</td><td>45 + 4</td><td>8 uncompressed_size: the size of the records region before compression</td></tr>
  * <tr><td>53</td><td>49 + 8</td><td>9 producer_id: 0 if the producer is not idempotent</td></tr>
  * <tr><td>62</td><td>55 + 4</td><td>10 producer_epoch</td></tr>
@@ -68,14 +69,11 @@ public final class RecordBatch {
     static final int RECORDS_CRC_AT = 73;
     static final int RECORDS_LENGTH_AT = 78;
 
-    /**
-     * A producer puts this value in {@code leader_epoch} to declare that no record in the batch has a time to live.
-     * Every server version overwrites the field, so the declaration is never stored or delivered.
-     */
-    static final int NO_TTL = 'N' | 'T' << 8 | 'T' << 16 | 'L' << 24;
-
     /** The attribute bit that marks an encrypted batch; see {@link EncryptedBatch}. */
     static final int ENCRYPTED = 1 << 3;
+
+    /** The attribute bit that marks a sparse batch; see {@link SparseBatchBuilder}. */
+    private static final int SPARSE = 1 << 4;
 
     /** An empty header that contains only the protobuf tags. */
     private static final byte[] TEMPLATE = template();
@@ -116,9 +114,14 @@ public final class RecordBatch {
      * space, followed by the encoded records.
      */
     static RecordBatch withHeader(byte[] bytes, int count, Compression compression, int uncompressedSize) {
+        return withHeader(bytes, count, compression, uncompressedSize, false);
+    }
+
+    static RecordBatch withHeader(
+            byte[] bytes, int count, Compression compression, int uncompressedSize, boolean isSparse) {
         RecordBatch batch = withHeader(bytes);
         batch.bytes.putInt(COUNT_AT, count);
-        batch.bytes.putInt(ATTRIBUTES_AT, compression.number());
+        batch.bytes.putInt(ATTRIBUTES_AT, compression.number() | (isSparse ? SPARSE : 0));
         batch.bytes.putInt(UNCOMPRESSED_SIZE_AT, uncompressedSize);
         batch.putRecordsCrc();
         return batch;
@@ -198,12 +201,12 @@ public final class RecordBatch {
         return bytes.limit();
     }
 
-    /** Returns the offset of the first record. Valid only after {@link #stamp}. */
+    /** Returns the first offset that the batch covers. Valid only after {@link #stamp}. */
     public long baseOffset() {
         return bytes.getLong(BASE_OFFSET_AT);
     }
 
-    /** Returns the offset after the last record. */
+    /** Returns the offset after the last one that the batch covers. */
     public long nextOffset() {
         return baseOffset() + count();
     }
@@ -211,6 +214,33 @@ public final class RecordBatch {
     /** Returns the time at which the broker received the batch, in milliseconds since 1970. */
     public long appendTimeMillis() {
         return bytes.getLong(APPEND_TIME_AT);
+    }
+
+    /**
+     * Returns an upper bound of the records' timestamps, in milliseconds since 1970. A record's timestamp is its create
+     * time if it has one, and otherwise the append time. The bound is the append time unless create times were
+     * {@linkplain #declareCreateTimes declared}, and {@link Long#MAX_VALUE} if they lie years after the append time.
+     * Needs only the header.
+     */
+    public long latestTimeMillis() {
+        return timeBound().millis(appendTimeMillis());
+    }
+
+    private TimeBound timeBound() {
+        return TimeBound.decode(leaderEpoch());
+    }
+
+    /**
+     * Returns whether compaction has left some of the batch's offsets without a record. Such a batch never leaves the
+     * server.
+     */
+    public boolean isSparse() {
+        return (bytes.getInt(ATTRIBUTES_AT) & SPARSE) != 0;
+    }
+
+    /** Returns whether this is a sparse batch without any record. Needs only the header. */
+    public boolean isEmpty() {
+        return isSparse() && uncompressedSize() == 0;
     }
 
     /**
@@ -222,7 +252,7 @@ public final class RecordBatch {
     }
 
     public Compression compression() {
-        return Compression.of(bytes.getInt(ATTRIBUTES_AT));
+        return Compression.of(bytes.getInt(ATTRIBUTES_AT) & ~SPARSE);
     }
 
     /** Returns the size of the records before compression, as declared by the producer. */
@@ -251,22 +281,40 @@ public final class RecordBatch {
         return bytes.getInt(LEADER_EPOCH_AT);
     }
 
-    /** Returns the number of records. */
+    /** Returns the number of offsets that the batch covers. Unless the batch is sparse, each of them has a record. */
     public int count() {
         return bytes.getInt(COUNT_AT);
     }
 
     /**
-     * Returns whether the producer declared that no record has a time to live. The declaration is sent in the leader
-     * epoch field, so this returns false once {@link #stamp} has set the real epoch.
+     * Returns whether the producer declared that no record has a time to live. The declaration is never stored or
+     * delivered, so this returns false after {@link #stamp}.
      */
     public boolean declaresNoTtl() {
-        return leaderEpoch() == NO_TTL;
+        return timeBound().declaresNoTtl();
     }
 
     RecordBatch declaringNoTtl(boolean isDeclared) {
-        bytes.putInt(LEADER_EPOCH_AT, isDeclared ? NO_TTL : 0);
+        put(timeBound().declaringNoTtl(isDeclared));
         return this;
+    }
+
+    /**
+     * Declares the records' create times, for {@link #latestTimeMillis}. Call this before {@link #stampAppendTime}.
+     *
+     * @param latestMillis the latest create time of any record
+     * @param isOnEveryRecord false if some record has no create time
+     * @return this batch
+     */
+    public RecordBatch declareCreateTimes(long latestMillis, boolean isOnEveryRecord) {
+        // The bound is relative, so a provisional append time carries the absolute time until the real one is known.
+        bytes.putLong(APPEND_TIME_AT, Math.max(0, latestMillis) - TimeBound.UNIT_MILLIS);
+        put(new TimeBound(1, isOnEveryRecord, declaresNoTtl()));
+        return this;
+    }
+
+    private void put(TimeBound bound) {
+        bytes.putInt(LEADER_EPOCH_AT, bound.encode());
     }
 
     /** Returns a view of the whole encoded batch, including the header. */
@@ -286,14 +334,30 @@ public final class RecordBatch {
      * store the same value.
      */
     public void stampAppendTime(long appendTimeMillis) {
+        put(timeBound().rebased(appendTimeMillis(), appendTimeMillis));
         bytes.putLong(APPEND_TIME_AT, appendTimeMillis);
     }
 
-    /** Sets the base offset and the leader epoch, and computes the header checksum. */
-    public void stamp(long baseOffset, int leaderEpoch) {
+    /** Sets the base offset, and computes the header checksum. */
+    public void stamp(long baseOffset) {
         bytes.putLong(BASE_OFFSET_AT, baseOffset);
-        bytes.putInt(LEADER_EPOCH_AT, leaderEpoch);
+        declaringNoTtl(false);
         putHeaderCrc();
+    }
+
+    /** Like {@link #stamp(long)}, and takes over another batch's {@link #leaderEpoch} unless that is 0. */
+    public void stamp(long baseOffset, int leaderEpoch) {
+        if (leaderEpoch != 0) {
+            bytes.putInt(LEADER_EPOCH_AT, leaderEpoch);
+        }
+        stamp(baseOffset);
+    }
+
+    /** Stamps a batch that was built from records of {@code original}, whose times it keeps. */
+    void stampLike(RecordBatch original, long baseOffset) {
+        bytes.putLong(APPEND_TIME_AT, original.appendTimeMillis());
+        put(original.timeBound());
+        stamp(baseOffset);
     }
 
     void putHeaderCrc() {
@@ -310,13 +374,28 @@ public final class RecordBatch {
      *
      * @throws InvalidBatchException if the records do not match the header. This can happen with a stored batch,
      *     because the server does not validate compressed records by default.
+     * @throws IllegalStateException if the batch is sparse, because an index in the list would not give the offset
      */
     public List<ByteBuffer> records() {
+        if (isSparse()) {
+            throw new IllegalStateException(
+                    "the batch at offset %d is sparse, and must be read with its offsets".formatted(baseOffset()));
+        }
+        return recordsWithOffsets();
+    }
+
+    /**
+     * Like {@link #records}, but gives each record's offset too, and therefore also reads a sparse batch.
+     *
+     * @throws InvalidBatchException if the records do not match the header
+     */
+    public EncodedRecords recordsWithOffsets() {
         if (isEncrypted()) {
             throw new IllegalStateException(
                     "the batch at offset %d must be decrypted before it is read".formatted(baseOffset()));
         }
-        return new EncodedRecords(compression().decompress(region(), uncompressedSize()), count());
+        return new EncodedRecords(
+                compression().decompress(region(), uncompressedSize()), baseOffset(), count(), isSparse());
     }
 
     /** Returns the bytes after the header, which may be compressed. */
@@ -338,7 +417,8 @@ public final class RecordBatch {
         if (magic != MAGIC) {
             throw new InvalidBatchException("magic: expected %08x, found %08x".formatted(MAGIC, magic));
         }
-        Compression codec = compression();
+        // Unlike compression(), this refuses the attribute of a sparse batch.
+        Compression codec = Compression.of(bytes.getInt(ATTRIBUTES_AT));
         int size = uncompressedSize();
         int regionSize = bytes.limit() - HEADER_BYTES;
         if (size < 0 || size > uncompressedBytesMax) {

@@ -33,7 +33,7 @@ class EncodedRecordsTest {
             region.put(record.duplicate());
         }
 
-        assertThat(new EncodedRecords(region.flip().position(start), records.size()))
+        assertThat(new EncodedRecords(region.flip().position(start), 0, records.size(), false))
                 .containsExactlyElementsOf(records);
     }
 }

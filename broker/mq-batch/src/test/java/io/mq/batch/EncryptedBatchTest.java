@@ -64,8 +64,8 @@ class EncryptedBatchTest {
             RecordBatch encrypted = EncryptedBatch.encrypt(batch, TOPIC, PARTITION, KEY, SHIFT);
             assertThat(batch.bytes()).isEqualTo(before);
             long offset = random.nextLong(1L << 60);
-            encrypted.stamp(offset, 4);
-            batch.stamp(offset, 4);
+            encrypted.stamp(offset);
+            batch.stamp(offset);
 
             assertThat(encrypted.damage()).isEmpty();
             assertThat(EncryptedBatch.keyId(encrypted)).isEqualTo(KEY);

@@ -33,12 +33,12 @@ class RecordBatchTest {
     void headerHoldsOffsetTimeEpochAndCount() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("a"), Records.record("b")));
         batch.stampAppendTime(TIME);
-        batch.stamp(Long.MAX_VALUE - 10, 7);
+        batch.stamp(Long.MAX_VALUE - 10);
         RecordBatch found = RecordBatch.wrap(copy(batch));
         assertThat(found.baseOffset()).isEqualTo(Long.MAX_VALUE - 10);
         assertThat(found.nextOffset()).isEqualTo(Long.MAX_VALUE - 8);
         assertThat(found.appendTimeMillis()).isEqualTo(TIME);
-        assertThat(found.leaderEpoch()).isEqualTo(7);
+        assertThat(found.latestTimeMillis()).isEqualTo(found.appendTimeMillis());
         assertThat(found.count()).isEqualTo(2);
         assertThat(found.sizeInBytes()).isEqualTo(batch.bytes().remaining());
     }
@@ -75,7 +75,7 @@ class RecordBatchTest {
         RecordBatch batch = Records.stamped(1, TIME, Records.record("x"));
         int before = copy(batch).order(ByteOrder.LITTLE_ENDIAN).getInt(73);
         batch.stampAppendTime(TIME + 1);
-        batch.stamp(2, 3);
+        batch.stamp(2);
         assertThat(copy(batch).order(ByteOrder.LITTLE_ENDIAN).getInt(73)).isEqualTo(before);
         assertThat(batch.damage()).isEmpty();
     }
@@ -131,7 +131,7 @@ class RecordBatchTest {
     void rejectsUnknownFormatVersionDespiteValidChecksums() {
         RecordBatch batch = Records.stamped(5, TIME, Records.record("payload"));
         batch.bytes().put(14, (byte) 2);
-        batch.stamp(5, 0);
+        batch.stamp(5);
         assertThat(batch.damage().orElseThrow()).matches("batch magic: expected 0142514d, found 0242514d");
     }
 

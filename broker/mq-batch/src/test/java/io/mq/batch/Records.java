@@ -34,7 +34,7 @@ public final class Records {
     public static RecordBatch stamped(long baseOffset, long timeMillis, Record... records) {
         RecordBatch batch = RecordBatch.of(List.of(records));
         batch.stampAppendTime(timeMillis);
-        batch.stamp(baseOffset, 0);
+        batch.stamp(baseOffset);
         return batch;
     }
 
