@@ -1,2 +1,2 @@
-/** The Kafka listener, which serves Kafka's wire protocol from the broker's topics and groups. */
+/** The Kafka listener: its startup bean, and the assembly of the packages that serve Kafka's requests. */
 package io.mq.kafka;

@@ -20,6 +20,7 @@ public final class Settings {
             DeliverySettings.GROUP,
             LimitSettings.GROUP,
             GrpcSettings.GROUP,
+            KafkaSettings.GROUP,
             AccessSettings.GROUP,
             JwtSettings.GROUP);
 

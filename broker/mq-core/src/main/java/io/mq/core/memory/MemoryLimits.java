@@ -2,6 +2,7 @@ package io.mq.core.memory;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.DeliverySettings;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.LimitSettings;
 import java.util.EnumMap;
 import java.util.Map;
@@ -39,6 +40,10 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
             Share.BACKGROUND, 8,
             Share.TRANSACTIONS, 6,
             Share.METADATA, 23);
+
+    /** The shares that exist only with a Kafka listener. They join {@link #HEAP_PERCENT}, and all shrink in proportion. */
+    private static final Map<Share, Integer> KAFKA_PERCENT =
+            Map.of(Share.KAFKA_REQUESTS, 15, Share.KAFKA_RESPONSES, 15);
 
     /**
      * The direct memory shares, in percent of the maximum heap size. The remainder is left for socket buffers and Raft.
@@ -78,13 +83,19 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
                 isInFlightGiven ? configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX) : IN_FLIGHT_BYTES_LARGEST;
 
         Map<Share, Long> bytes = new EnumMap<>(Share.class);
-        HEAP_PERCENT.forEach((share, percent) -> bytes.put(share, divided / 100 * percent));
+        Map<Share, Integer> weights = new EnumMap<>(HEAP_PERCENT);
+        if (configuration.get(KafkaSettings.ADDR).isPresent()) {
+            weights.putAll(KAFKA_PERCENT);
+        }
+        int total = weights.values().stream().mapToInt(Integer::intValue).sum();
+        weights.forEach((share, weight) -> bytes.put(share, divided / total * weight));
         DIRECT_PERCENT.forEach((share, percent) -> bytes.put(share, heapBytes / 100 * percent));
         bytes.replaceAll((share, limit) -> isInFlight(share) ? Math.min(limit, inFlight) : limit);
         bytes.put(Share.QUEUE_STATE, queueState);
         bytes.put(Share.LARGE_READS, largeReads(heapBytes));
         bytes.put(Share.BATCH_CACHE, batchCache(heapBytes));
         bytes.put(Share.TAIL_CACHE, tail);
+        bytes.put(Share.COMPACTION, compaction(heapBytes));
 
         Optional<String> warning = Optional.empty();
         if (needed > heapBytes) {
@@ -120,10 +131,16 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         return Math.min(heapBytes / 24, IN_FLIGHT_BYTES_LARGEST);
     }
 
+    /** The key map exists only during a cleaning pass, so the other shares do not make room for it. */
+    private static long compaction(long heapBytes) {
+        return Math.max(4 * MIB, Math.min(heapBytes / 16, 128 * MIB));
+    }
+
     /** Returns whether {@code mq.limits.in-flight-bytes-max} caps the share. */
     static boolean isInFlight(Share share) {
         return switch (share) {
             case JOURNAL, HTTP_REQUESTS, HTTP_RESPONSES, GRPC_REQUESTS, GRPC_RESPONSES, FORWARDING -> true;
+            case KAFKA_REQUESTS, KAFKA_RESPONSES -> true;
             default -> false;
         };
     }
@@ -137,6 +154,6 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
     }
 
     public long of(Share share) {
-        return bytes.get(share);
+        return bytes.getOrDefault(share, 0L);
     }
 }

@@ -24,7 +24,7 @@ class MemoryLimitsTest {
 
     private static long sum(MemoryLimits limits, boolean isOnHeap) {
         return Arrays.stream(Share.values())
-                .filter(share -> share.isOnHeap() == isOnHeap)
+                .filter(share -> share.isOnHeap() == isOnHeap && share != Share.COMPACTION)
                 .mapToLong(share -> share == Share.QUEUE_STATE ? limits.of(share) * 3 / 2 : limits.of(share))
                 .sum();
     }
@@ -37,6 +37,15 @@ class MemoryLimitsTest {
         assertThat(sum(limits, true) + MemoryLimits.RESERVED_BYTES).isLessThanOrEqualTo(heapMib * MIB);
         assertThat(sum(limits, false)).isLessThanOrEqualTo(heapMib * MIB * 4 / 5);
         assertThat(limits.warning()).isEmpty();
+    }
+
+    @Test
+    void kafkaSharesExistOnlyWithTheListenerAndFitTheHeap() {
+        MemoryLimits limits = limits(SMALL_HEAP, Map.of("mq.kafka.addr", "127.0.0.1:9092"));
+
+        assertThat(limits(SMALL_HEAP, Map.of()).bytes()).doesNotContainKey(Share.KAFKA_REQUESTS);
+        assertThat(limits.of(Share.KAFKA_REQUESTS)).isGreaterThan(4 * MIB);
+        assertThat(sum(limits, true) + MemoryLimits.RESERVED_BYTES).isLessThanOrEqualTo(SMALL_HEAP);
     }
 
     @Test

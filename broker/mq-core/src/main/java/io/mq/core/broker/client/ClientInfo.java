@@ -4,12 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Identifies a client connection on every node that serves its calls.
  *
  * @param node the node that the client is connected to
- * @param address {@code host:port} for gRPC, and only the host for REST
+ * @param address {@code host:port} for gRPC and Kafka, and only the host for REST
  * @param userAgent chosen by the client; cut to printable ASCII of bounded length
  */
 public record ClientInfo(String id, Protocol protocol, String node, String address, String userAgent) {
@@ -24,7 +25,8 @@ public record ClientInfo(String id, Protocol protocol, String node, String addre
 
     public enum Protocol {
         GRPC,
-        REST
+        REST,
+        KAFKA
     }
 
     public ClientInfo {
@@ -58,7 +60,10 @@ public record ClientInfo(String id, Protocol protocol, String node, String addre
         if (parts.length < 5 || header.length() > HEADER_CHARS_MAX) {
             return Optional.empty();
         }
-        Protocol protocol = parts[1].equals(Protocol.REST.name()) ? Protocol.REST : Protocol.GRPC;
+        Protocol protocol = Stream.of(Protocol.values())
+                .filter(each -> each.name().equals(parts[1]))
+                .findFirst()
+                .orElse(Protocol.GRPC);
         return Optional.of(new ClientInfo(parts[0], protocol, parts[2], parts[3], parts[4]));
     }
 

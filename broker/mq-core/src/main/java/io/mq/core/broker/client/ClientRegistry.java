@@ -56,6 +56,8 @@ public final class ClientRegistry {
     /** The number of flows by client id. Changed only under the lock of {@code this}. */
     private final Map<String, Integer> flowCounts = new ConcurrentHashMap<>();
 
+    private final KafkaTraffic kafka = new KafkaTraffic();
+
     private long sampledNanos;
 
     /** @param shareBytes the size of the memory share for connections */
@@ -72,11 +74,20 @@ public final class ClientRegistry {
         return nodeId;
     }
 
-    /** @param disconnect closes the connection without blocking */
+    public KafkaTraffic kafka() {
+        return kafka;
+    }
+
+    /** Lists a gRPC connection. */
     public ClientSocket add(String address, Runnable disconnect) {
+        return add(ClientInfo.Protocol.GRPC, address, disconnect);
+    }
+
+    /** @param disconnect closes the connection without blocking */
+    public ClientSocket add(ClientInfo.Protocol protocol, String address, Runnable disconnect) {
         String id = ClientInfo.shortId(nodeId + " connection " + idCounter.incrementAndGet());
-        ClientSocket socket = new ClientSocket(
-                new ClientInfo(id, ClientInfo.Protocol.GRPC, nodeId, address, ""), clock.instant(), disconnect);
+        ClientSocket socket =
+                new ClientSocket(new ClientInfo(id, protocol, nodeId, address, ""), clock.instant(), disconnect);
         sockets.put(id, socket);
         return socket;
     }
@@ -174,7 +185,7 @@ public final class ClientRegistry {
     }
 
     private boolean isOwnSocket(ClientInfo client) {
-        return client.protocol() == ClientInfo.Protocol.GRPC && client.node().equals(nodeId);
+        return client.protocol() != ClientInfo.Protocol.REST && client.node().equals(nodeId);
     }
 
     /** Returns this node's part of a {@link ClientListing}. */

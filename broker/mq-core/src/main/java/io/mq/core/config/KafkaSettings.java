@@ -1,0 +1,65 @@
+package io.mq.core.config;
+
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The listener for Kafka clients ({@code mq.kafka.*}). */
+public final class KafkaSettings {
+
+    static final SettingGroup GROUP = new SettingGroup("Kafka clients");
+
+    public static final Setting<Optional<HostAndPort>> ADDR = GROUP.add(
+            "mq.kafka.addr",
+            "host:port",
+            "",
+            "port 0 to 65535; 0 selects a free port; empty for no listener",
+            "The listen address for Kafka clients.",
+            text -> text.isEmpty() ? Optional.empty() : Optional.of(SocketAddresses.parse(text)));
+
+    public static final Setting<Optional<HostAndPort>> ADVERTISED_ADDR = GROUP.add(
+            "mq.kafka.advertised-addr",
+            "host:port",
+            "",
+            "a host, and a port from 1 to 65535; empty to derive it from mq.kafka.addr",
+            "The address at which Kafka clients are told to reach this node. Set it if they connect through NAT, a published container port or a DNS name.",
+            KafkaSettings::advertised);
+
+    public static final Setting<Boolean> AUTO_CREATE_TOPICS = GROUP.add(
+            "mq.kafka.auto-create-topics",
+            "boolean",
+            "true",
+            "true or false",
+            "Whether a missing topic is created when a Kafka client asks for that, and has the permission to create it.",
+            Parsers::trueOrFalse);
+
+    public static final Setting<Duration> INITIAL_REBALANCE_DELAY = GROUP.duration(
+            "mq.kafka.initial-rebalance-delay",
+            "3s",
+            Duration.ZERO,
+            Duration.ofMinutes(5),
+            "How long an empty Kafka group with the classic protocol waits for more members before it assigns partitions.");
+
+    public static final Setting<Integer> CONNECTIONS_MAX = GROUP.integer(
+            "mq.kafka.connections-max", "10000", 1, 1_000_000, "Maximum number of open Kafka connections.");
+
+    public static final Setting<Duration> IDLE_TIMEOUT = GROUP.duration(
+            "mq.kafka.idle-timeout",
+            "10m",
+            Duration.ofSeconds(1),
+            SettingGroup.DAY,
+            "The time after which a Kafka connection is closed if it neither completes a request nor reads a response.");
+
+    private KafkaSettings() {}
+
+    private static Optional<HostAndPort> advertised(String text) {
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        HostAndPort address = SocketAddresses.parse(text);
+        Parsers.require(
+                !address.host().matches("|0\\.0\\.0\\.0|[0:]*:[0:]*") && address.port() > 0,
+                "is not an address that a client can connect to");
+        return Optional.of(address);
+    }
+}

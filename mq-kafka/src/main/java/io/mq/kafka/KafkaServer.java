@@ -1,0 +1,57 @@
+package io.mq.kafka;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.config.Configuration;
+import io.mq.core.error.StartupException;
+import io.mq.core.session.Sessions;
+import io.mq.core.tls.NodeTls;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.transport.Listener;
+import io.mq.kafka.transport.ListenerConfig;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** The Kafka listener of a node with the handlers of its requests. Starts and stops them in order. */
+public final class KafkaServer implements AutoCloseable {
+
+    private final Listener listener;
+
+    private KafkaServer(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** @throws StartupException if the server cannot listen on {@code mq.kafka.addr} */
+    public static KafkaServer start(Configuration configuration, Broker broker, Sessions sessions, NodeTls tls) {
+        return start(configuration, broker, sessions, tls, UnaryOperator.identity());
+    }
+
+    /** @param select returns the APIs to serve, given those of the assembly */
+    static KafkaServer start(
+            Configuration configuration,
+            Broker broker,
+            Sessions sessions,
+            NodeTls tls,
+            UnaryOperator<List<Api<?>>> select) {
+        Listener listener = Listener.bind(ListenerConfig.from(configuration), broker.memory(), sessions, tls);
+        try {
+            listener.serve(select.apply(List.of()));
+            return new KafkaServer(listener);
+        } catch (RuntimeException | Error e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    /** Returns the bound address. If port 0 was configured, it contains the actual port. */
+    public InetSocketAddress address() {
+        return listener.address();
+    }
+
+    @Override
+    public void close() {
+        try (listener) {
+            listener.closeConnections();
+        }
+    }
+}

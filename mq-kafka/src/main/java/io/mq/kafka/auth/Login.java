@@ -1,0 +1,185 @@
+package io.mq.kafka.auth;
+
+import io.mq.core.broker.client.ClientCall;
+import io.mq.core.broker.client.ClientSocket;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.session.ClientConnection;
+import io.mq.core.session.Credentials;
+import io.mq.core.session.Session;
+import io.mq.core.session.Sessions;
+import io.mq.kafka.api.Call;
+import io.mq.kafka.api.KafkaErrors;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The identity of one connection. A client either authenticates with SASL before its first other request, or that
+ * request signs it in with its certificate or anonymously. A connection has one attempt, and keeps its identity.
+ *
+ * <p>Confined to the connection's worker, except for the methods that read the session.
+ */
+public final class Login implements AutoCloseable {
+
+    private static final List<String> MECHANISMS =
+            Arrays.stream(Mechanism.values()).map(Mechanism::name).toList();
+
+    private static final CompletableFuture<Void> ADMITTED = CompletableFuture.completedFuture(null);
+
+    private final Sessions sessions;
+    private final ClientSocket listing;
+    private final Supplier<List<X509Certificate>> certificates;
+    private final ClientConnection quota = new ClientConnection();
+
+    /** Not null between SaslHandshake and SaslAuthenticate. */
+    private Mechanism mechanism;
+
+    private boolean expectsBareToken;
+    private String software = "";
+
+    /** Null until the client has signed in. */
+    private volatile Session session;
+
+    public Login(Sessions sessions, ClientSocket listing, Supplier<List<X509Certificate>> certificates) {
+        this.sessions = sessions;
+        this.listing = listing;
+        this.certificates = certificates;
+    }
+
+    public static Login of(Call call) {
+        return call.state(Login.class, () -> {
+            throw new IllegalStateException("every connection starts with a login");
+        });
+    }
+
+    /** Returns whether the client may send requests of any size, and stay connected. */
+    public boolean isAuthenticated() {
+        return session != null || !sessions.isOn();
+    }
+
+    public Session session() {
+        return session;
+    }
+
+    /** Returns whether the password has changed, the user is gone, or the token or certificate is no longer valid. */
+    public boolean isRevoked() {
+        Session current = session;
+        try {
+            if (current != null) {
+                current.requireUser();
+            }
+            return false;
+        } catch (BrokerException e) {
+            return true;
+        }
+    }
+
+    /** Returns whether the next frame is a SASL message without Kafka's headers. */
+    public boolean expectsBareToken() {
+        return expectsBareToken;
+    }
+
+    public void identifySoftware(String name, String version) {
+        software = name.isEmpty() ? "" : name + "/" + version;
+    }
+
+    /** Completes when the call has a session: at once if the client has signed in or authentication is off. */
+    public CompletableFuture<Void> admit(Call call) {
+        if (mechanism != null) {
+            call.closeConnection("it did not finish SASL");
+            return CompletableFuture.failedFuture(new IllegalSaslStateException("send SaslAuthenticate first"));
+        }
+        return session != null ? ADMITTED : signIn(call, Optional.empty());
+    }
+
+    public CompletableFuture<SaslHandshakeResponseData> handshake(Call call, SaslHandshakeRequestData request) {
+        Errors error = Errors.NONE;
+        if (session != null || mechanism != null) {
+            error = Errors.ILLEGAL_SASL_STATE;
+        } else if (!MECHANISMS.contains(request.mechanism())) {
+            error = Errors.UNSUPPORTED_SASL_MECHANISM;
+        }
+        if (error == Errors.NONE) {
+            mechanism = Mechanism.valueOf(request.mechanism());
+            expectsBareToken = call.version() == 0;
+        } else {
+            call.closeConnection(error.message());
+        }
+        return CompletableFuture.completedFuture(
+                new SaslHandshakeResponseData().setErrorCode(error.code()).setMechanisms(MECHANISMS));
+    }
+
+    public CompletableFuture<SaslAuthenticateResponseData> authenticate(
+            Call call, SaslAuthenticateRequestData request) {
+        Mechanism chosen = mechanism;
+        mechanism = null;
+        expectsBareToken = false;
+        if (chosen == null) {
+            return CompletableFuture.completedFuture(
+                    refuse(call, Errors.ILLEGAL_SASL_STATE, "send SaslHandshake first"));
+        }
+        try {
+            return signIn(call, Optional.of(chosen.authorization(request.authBytes())))
+                    .handle((signedIn, failure) ->
+                            failure == null ? new SaslAuthenticateResponseData() : refuse(call, failure));
+        } catch (SaslException e) {
+            return CompletableFuture.completedFuture(refuse(call, Errors.SASL_AUTHENTICATION_FAILED, e.getMessage()));
+        }
+    }
+
+    private static SaslAuthenticateResponseData refuse(Call call, Throwable failure) {
+        if (Failures.hasReason(failure, Reason.BROKER_BUSY) || Failures.hasReason(failure, Reason.QUOTA_EXCEEDED)) {
+            // Clients give up after any error in this response, but connect again after a disconnect.
+            call.omitResponse();
+        }
+        return refuse(
+                call, Errors.SASL_AUTHENTICATION_FAILED, KafkaErrors.of(failure).message());
+    }
+
+    private static SaslAuthenticateResponseData refuse(Call call, Errors error, String message) {
+        call.closeConnection(message);
+        return new SaslAuthenticateResponseData().setErrorCode(error.code()).setErrorMessage(message);
+    }
+
+    private CompletableFuture<Void> signIn(Call call, Optional<String> authorization) {
+        Credentials credentials = new Credentials(
+                authorization,
+                certificates.get(),
+                call.clientAddress().getAddress().getHostAddress());
+        CompletableFuture<Session> signedIn = sessions.signIn(credentials);
+        CompletableFuture<Void> accepted = signedIn.isDone()
+                ? signedIn.thenAccept(caller -> accept(call, credentials, caller))
+                : signedIn.thenAcceptAsync(caller -> accept(call, credentials, caller), call.worker());
+        return accepted.whenComplete((none, failure) -> {
+            if (failure != null) {
+                call.closeConnection(Failures.cause(failure).toString());
+            }
+        });
+    }
+
+    private void accept(Call call, Credentials credentials, Session caller) {
+        caller.requireUser();
+        sessions.admit(quota, credentials, caller);
+        session = caller.of(listing.called(caller.userName(), () -> call.clientId() + " " + software));
+    }
+
+    @Override
+    public void close() {
+        quota.close();
+        if (session != null) {
+            session.clientCall().ifPresent(ClientCall::end);
+        }
+    }
+}

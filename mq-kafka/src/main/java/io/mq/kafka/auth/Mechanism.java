@@ -1,0 +1,52 @@
+package io.mq.kafka.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Base64;
+import javax.security.sasl.SaslException;
+
+/** The SASL mechanisms. Each turns the client's one message into the {@code authorization} header of mq's other APIs. */
+enum Mechanism {
+
+    /** RFC 4616. */
+    PLAIN {
+        @Override
+        String authorization(byte[] message) throws SaslException {
+            String[] parts = new String(message, UTF_8).split("\0", -1);
+            if (parts.length != 3 || parts[1].contains(":")) {
+                throw new SaslException("the PLAIN message does not consist of a valid user name and a password");
+            }
+            if (!parts[0].isEmpty() && !parts[0].equals(parts[1])) {
+                throw new SaslException("the authorization id must be empty or equal to the user name");
+            }
+            String password = parts[2];
+            return parts[1].equals(TOKEN_USER)
+                    ? "Bearer " + password
+                    : "Basic " + Base64.getEncoder().encodeToString((parts[1] + ":" + password).getBytes(UTF_8));
+        }
+    },
+
+    /** RFC 7628. The token is a JWT or one of mq's tokens. */
+    OAUTHBEARER {
+        @Override
+        String authorization(byte[] message) throws SaslException {
+            String text = new String(message, UTF_8);
+            if (text.startsWith("n,") || text.startsWith("y,")) {
+                for (String pair : text.split("\u0001", -1)) {
+                    if (pair.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+                        return "Bearer " + pair.substring(BEARER.length());
+                    }
+                }
+            }
+            throw new SaslException("the OAUTHBEARER message has no bearer token");
+        }
+    };
+
+    /** No user can have this name. With it, the password of PLAIN is a token or a JWT. */
+    private static final String TOKEN_USER = "$token";
+
+    private static final String BEARER = "auth=Bearer ";
+
+    /** @throws SaslException if the message is malformed; the error never quotes it */
+    abstract String authorization(byte[] message) throws SaslException;
+}

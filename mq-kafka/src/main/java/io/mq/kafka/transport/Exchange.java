@@ -1,0 +1,314 @@
+package io.mq.kafka.transport;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.session.Session;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.api.Call;
+import io.netty.buffer.ByteBuf;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/**
+ * One request, from its frame to its encoded response. It is parsed, served and encoded on the connection's worker,
+ * and then handed back to the connection's event loop.
+ */
+final class Exchange implements Call {
+
+    private static final Logger LOG = System.getLogger(Exchange.class.getName());
+
+    private static final ListenerName LISTENER = new ListenerName("KAFKA");
+
+    private final Connection connection;
+    private final Frame frame;
+    private final boolean isPipelined;
+    private final ResponseMemory memory;
+
+    /** Fails on the worker if the connection closes before the handler has completed. */
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+
+    /** Set before the handler is invoked. */
+    private RequestHeader header;
+
+    /** Null if there is nothing to send. The event loop reads it after {@link Connection#completed}. */
+    private ByteBuf response;
+
+    private volatile boolean omitsResponse;
+    private volatile String closeReason;
+
+    /** Confined to the worker. */
+    private boolean hasEnded;
+
+    Exchange(Connection connection, Frame frame) {
+        this.connection = connection;
+        this.frame = frame;
+        this.isPipelined = frame.isProduce() && connection.login().isAuthenticated();
+        this.memory = new ResponseMemory(connection.shared().responses());
+    }
+
+    boolean isPipelined() {
+        return isPipelined;
+    }
+
+    ByteBuf response() {
+        return response;
+    }
+
+    /** Returns null if the connection stays open. */
+    String closeReason() {
+        return closeReason;
+    }
+
+    /** Runs on the worker. */
+    void run(ApiTable apis) {
+        try {
+            if (connection.login().expectsBareToken()) {
+                authenticateBare();
+            } else {
+                dispatch(apis);
+            }
+        } catch (RuntimeException e) {
+            connection.traffic().malformed();
+            closeConnection("its request is malformed: " + e.getMessage());
+            end(() -> null);
+        } catch (Error e) {
+            closeConnection(e.toString());
+            end(() -> null);
+            throw e;
+        }
+    }
+
+    private void dispatch(ApiTable apis) {
+        ByteBuffer bytes = frame.bytes();
+        short id = bytes.getShort(0);
+        short version = bytes.getShort(Short.BYTES);
+        if (apis.isNewerApiVersions(id, version)) {
+            header = new RequestHeader(ApiKeys.API_VERSIONS, (short) 0, "", bytes.getInt(2 * Short.BYTES));
+            end(() -> encode(apis.unsupportedVersion()));
+            return;
+        }
+        Api<?> api = apis.get(id, version);
+        RequestReader reader = new RequestReader(bytes);
+        short headerVersion = api.key().requestHeaderVersion(version);
+        header = new RequestHeader(new RequestHeaderData(reader, headerVersion), headerVersion);
+        AbstractRequest request = AbstractRequest.parseRequest(api.key(), version, reader).request;
+        frame.growCharge(reader.heapBytes());
+        CompletableFuture<?> admitted = ApiTable.needsSession(api.key())
+                ? connection.login().admit(this)
+                : CompletableFuture.completedFuture(null);
+        var unused = admitted.thenCompose(allowed -> api.handle(this, request.data()))
+                .whenCompleteAsync((result, failure) -> end(() -> respond(request, result, failure)), worker());
+    }
+
+    /** After version 0 of SaslHandshake, the client's token and the reply are frames without Kafka's headers. */
+    private void authenticateBare() {
+        header = new RequestHeader(ApiKeys.SASL_AUTHENTICATE, (short) 0, "", 0);
+        SaslAuthenticateRequestData request =
+                new SaslAuthenticateRequestData().setAuthBytes(frame.bytes().array());
+        var unused = connection
+                .login()
+                .authenticate(this, request)
+                .whenCompleteAsync((result, failure) -> end(() -> encodeBare(result)), worker());
+    }
+
+    private ByteBuf encodeBare(SaslAuthenticateResponseData result) {
+        return result.errorCode() == Errors.NONE.code()
+                ? connection.allocate(Integer.BYTES).writeInt(0)
+                : null;
+    }
+
+    private ByteBuf respond(AbstractRequest request, ApiMessage result, Throwable failure) {
+        if (cancelled.isDone()) {
+            return null;
+        }
+        if (Failures.hasReason(failure, Reason.UNAUTHENTICATED)) {
+            closeConnection(Failures.cause(failure).getMessage());
+        }
+        ApiMessage message = failure == null ? result : ErrorResponses.of(request, failure);
+        if (failure != null && (message == null || omitsResponse)) {
+            // A producer with acks=0 learns of an error only in this way.
+            closeConnection(Failures.cause(failure).toString());
+            return null;
+        }
+        if (omitsResponse) {
+            connection.traffic().served(header.apiKey().name, Errors.NONE.name());
+            return null;
+        }
+        return encode(message);
+    }
+
+    private ByteBuf encode(ApiMessage message) {
+        ResponseHeader responseHeader = header.toResponseHeader();
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        int headerBytes = responseHeader.data().size(cache, responseHeader.headerVersion());
+        int size = headerBytes + message.size(cache, version());
+        memory.resize(size);
+        ByteBuf encoded = connection.allocate(Integer.BYTES + size);
+        try {
+            ByteBuffer bytes =
+                    encoded.writeInt(size).nioBuffer(Integer.BYTES, size).slice();
+            ByteBufferAccessor out = new ByteBufferAccessor(bytes);
+            responseHeader.data().write(out, cache, responseHeader.headerVersion());
+            message.write(out, cache, version());
+            count(bytes.position(headerBytes));
+            return encoded.writerIndex(Integer.BYTES + size);
+        } catch (RuntimeException e) {
+            encoded.release();
+            throw e;
+        }
+    }
+
+    /** Only Kafka's response classes know where a response keeps its errors. Parsing does not copy records. */
+    private void count(ByteBuffer body) {
+        Errors error =
+                AbstractResponse.parseResponse(header.apiKey(), new ByteBufferAccessor(body), version())
+                        .errorCounts()
+                        .keySet()
+                        .stream()
+                        .filter(code -> code != Errors.NONE)
+                        .findFirst()
+                        .orElse(Errors.NONE);
+        connection.traffic().served(header.apiKey().name, error.name());
+    }
+
+    private void end(Supplier<ByteBuf> encoding) {
+        try {
+            response = encoding.get();
+        } catch (BrokerException e) {
+            closeConnection(e.getMessage());
+        } catch (RuntimeException | Error e) {
+            LOG.log(Level.ERROR, "Cannot encode the response to a Kafka request " + header.apiKey(), e);
+            closeConnection(e.toString());
+        }
+        hasEnded = true;
+        frame.release();
+        connection.completed(this);
+    }
+
+    /** Runs on the worker when the connection has closed. */
+    void cancel() {
+        if (!hasEnded) {
+            cancelled.completeExceptionally(
+                    BrokerException.of(Reason.CLIENT_DISCONNECTED, "the client's connection has closed"));
+        }
+    }
+
+    /** Releases the memory of an exchange that has completed, or that will never run. */
+    void release() {
+        frame.release();
+        memory.close();
+    }
+
+    @Override
+    public Session session() {
+        return connection.login().session();
+    }
+
+    @Override
+    public short version() {
+        return header.apiVersion();
+    }
+
+    @Override
+    public String clientId() {
+        return Objects.toString(header.clientId(), "");
+    }
+
+    @Override
+    public InetSocketAddress clientAddress() {
+        return connection.clientAddress();
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return connection.localAddress();
+    }
+
+    @Override
+    public RequestContext context() {
+        String user = session().userName();
+        return new RequestContext(
+                new RequestHeader(header.apiKey(), version(), clientId(), header.correlationId()),
+                connection.id(),
+                clientAddress().getAddress(),
+                user.isEmpty() ? KafkaPrincipal.ANONYMOUS : new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
+                LISTENER,
+                SecurityProtocol.PLAINTEXT,
+                ClientInformation.EMPTY,
+                false);
+    }
+
+    @Override
+    public Executor worker() {
+        return connection.worker();
+    }
+
+    @Override
+    public boolean tryReserve(long bytes) {
+        return memory.tryReserve(bytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> reserve(long bytes) {
+        return memory.reserve(bytes, worker(), cancelled);
+    }
+
+    @Override
+    public void release(long bytes) {
+        memory.release(bytes);
+    }
+
+    @Override
+    public int throttle(long nanos) {
+        if (nanos <= 0) {
+            return 0;
+        }
+        connection.pause(nanos);
+        return (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
+    }
+
+    @Override
+    public <T> T state(Class<T> type, Supplier<T> create) {
+        return connection.state().get(type, create);
+    }
+
+    @Override
+    public void onCancel(Runnable action) {
+        var unused = cancelled.whenCompleteAsync((none, failure) -> action.run(), worker());
+    }
+
+    @Override
+    public void omitResponse() {
+        omitsResponse = true;
+    }
+
+    @Override
+    public void closeConnection(String reason) {
+        closeReason = reason;
+    }
+}

@@ -1,0 +1,28 @@
+package io.mq.kafka.transport;
+
+import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.time.Duration;
+
+/** The address, limits and timeouts of the Kafka listener. */
+public record ListenerConfig(
+        HostAndPort address, int frameBytesMax, int connectionsMax, Duration idleTimeout, Duration shutdownGrace) {
+
+    /**
+     * The allowance for the rest of a request with the largest message. It also lets a message that is somewhat too
+     * large get its error, instead of a closed connection.
+     */
+    private static final int FRAME_OVERHEAD_BYTES = 4 << 20;
+
+    public static ListenerConfig from(Configuration configuration) {
+        return new ListenerConfig(
+                configuration.get(KafkaSettings.ADDR).orElseThrow(),
+                Math.toIntExact(configuration.get(LimitSettings.MESSAGE_BYTES_MAX) + FRAME_OVERHEAD_BYTES),
+                configuration.get(KafkaSettings.CONNECTIONS_MAX),
+                configuration.get(KafkaSettings.IDLE_TIMEOUT),
+                configuration.get(NodeSettings.SHUTDOWN_GRACE));
+    }
+}

@@ -1,0 +1,60 @@
+package io.mq.kafka.transport;
+
+import io.mq.core.tls.ServerTls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/**
+ * Adds TLS to a connection if its first byte starts a handshake, or if plaintext is not accepted. The first frame of a
+ * plaintext connection is small, so its first byte is 0.
+ */
+final class TlsDetection extends ChannelInboundHandlerAdapter {
+
+    private final ServerTls tls;
+    private final SSLContext sslContext;
+    private final Executor handshakes;
+
+    TlsDetection(ServerTls tls, SSLContext sslContext, Executor handshakes) {
+        this.tls = tls;
+        this.sslContext = sslContext;
+        this.handshakes = handshakes;
+    }
+
+    /** Returns the client's verified chain, leaf first, or an empty list. */
+    static List<X509Certificate> peerCertificates(Channel socket) {
+        SslHandler handler = socket.pipeline().get(SslHandler.class);
+        if (handler == null) {
+            return List.of();
+        }
+        try {
+            return Arrays.stream(handler.engine().getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (bytes.getByte(bytes.readerIndex()) == ServerTls.HANDSHAKE || !tls.acceptsPlaintext()) {
+            SSLEngine engine = sslContext.createSSLEngine();
+            engine.setUseClientMode(false);
+            engine.setSSLParameters(tls.parameters());
+            context.pipeline().addAfter(context.name(), null, new SslHandler(engine, handshakes));
+        }
+        context.fireChannelRead(bytes);
+        context.pipeline().remove(this);
+    }
+}
