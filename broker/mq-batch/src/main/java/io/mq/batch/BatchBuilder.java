@@ -2,6 +2,7 @@ package io.mq.batch;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
@@ -15,6 +16,9 @@ public final class BatchBuilder {
 
     private static final int INITIAL_BYTES = 4 << 10;
 
+    private static final ByteBuffer TTL_NAME = utf8(Record.TTL_HEADER);
+    private static final ByteBuffer EXPIRES_NAME = utf8(Record.EXPIRES_HEADER);
+
     private final Compression compression;
 
     /** Space for the batch header, followed by the encoded records. The buffer's limit is always its capacity. */
@@ -22,6 +26,12 @@ public final class BatchBuilder {
 
     private int count;
     private boolean hasTtl;
+
+    /** The position of the length prefix of the record that {@link #beginRecord} opened. */
+    private int openLengthAt;
+
+    /** The position of the open record's first field. */
+    private int openFieldsAt;
 
     /** Creates an empty builder whose batches are compressed with this codec. */
     public BatchBuilder(Compression compression) {
@@ -82,6 +92,73 @@ public final class BatchBuilder {
         encode(record, size, buffer);
         count++;
         hasTtl |= record.hasTtl();
+    }
+
+    /**
+     * Starts a record without a {@link Record} object. Add its headers with {@link #addHeader}, and then call
+     * {@link #endRecord}. The contents of the buffers are copied, and their positions do not change.
+     *
+     * @param key null if there is none
+     * @param payload null for a tombstone
+     * @param createTimeMillis negative if there is none
+     */
+    public void beginRecord(ByteBuffer key, ByteBuffer payload, long createTimeMillis) {
+        ByteBuffer content = payload == null ? RecordCodec.EMPTY : payload;
+        int size = RecordCodec.fieldSize(content.remaining())
+                + optionalFieldSize(key)
+                + RecordCodec.scalarsSize(createTimeMillis, payload == null);
+        ensureCapacity(RecordCodec.fieldSize(size));
+        openLengthAt = buffer.put((byte) RecordsRegion.RECORD_TAG).position();
+        Varint.put(buffer, size);
+        openFieldsAt = buffer.position();
+        RecordCodec.putBytes(buffer, RecordCodec.PAYLOAD, content);
+        if (key != null) {
+            RecordCodec.putBytes(buffer, RecordCodec.KEY, key);
+        }
+        RecordCodec.putScalars(buffer, createTimeMillis, payload == null);
+    }
+
+    /** Adds a header to the open record. The value may be null. */
+    public void addHeader(String name, ByteBuffer value) {
+        addHeader(utf8(name), value);
+    }
+
+    /** Adds a header to the open record. The value may be null. Invalid UTF-8 in the name becomes U+FFFD. */
+    public void addHeader(ByteBuffer name, ByteBuffer value) {
+        ByteBuffer validName = RecordCodec.isUtf8(name) ? name : utf8(RecordCodec.utf8(name));
+        int size = RecordCodec.fieldSize(validName.remaining()) + optionalFieldSize(value);
+        ensureCapacity(RecordCodec.fieldSize(size));
+        Varint.put(buffer, value != null && RecordCodec.isUtf8(value) ? RecordCodec.HEADER : RecordCodec.RAW_HEADER);
+        Varint.put(buffer, size);
+        RecordCodec.putBytes(buffer, RecordCodec.ENTRY_NAME, validName);
+        if (value != null) {
+            RecordCodec.putBytes(buffer, RecordCodec.ENTRY_VALUE, value);
+        }
+        hasTtl |= name.equals(TTL_NAME) || name.equals(EXPIRES_NAME);
+    }
+
+    /** Completes the open record, and returns its encoded size. */
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
+    public int endRecord() {
+        int size = buffer.position() - openFieldsAt;
+        // The headers may have made the length prefix longer.
+        int shift = openLengthAt + Varint.sizeOf(size) - openFieldsAt;
+        if (shift > 0) {
+            ensureCapacity(shift);
+            System.arraycopy(buffer.array(), openFieldsAt, buffer.array(), openFieldsAt + shift, size);
+        }
+        Varint.put(buffer.position(openLengthAt), size);
+        buffer.position(buffer.position() + size);
+        count++;
+        return size;
+    }
+
+    private static int optionalFieldSize(ByteBuffer content) {
+        return content == null ? 0 : RecordCodec.fieldSize(content.remaining());
+    }
+
+    private static ByteBuffer utf8(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes a record as one element of the protobuf message {@code mq.Records}. */

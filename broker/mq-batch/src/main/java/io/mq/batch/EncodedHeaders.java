@@ -20,7 +20,8 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
     /**
      * The array {@code index} is a flattened table that locates the headers in {@code bytes}. It has one row per
      * header, and the following constants are its column numbers. Each header is encoded as a protobuf map entry, and
-     * column {@code ENTRY} holds the position of that entry's length prefix.
+     * column {@code ENTRY} holds the position of that entry's length prefix. {@code VALUE_LENGTH} is negated for a binary
+     * value, which is never empty.
      */
     static final int ENTRY = 0;
 
@@ -29,6 +30,9 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
     static final int VALUE = 3;
     static final int VALUE_LENGTH = 4;
     static final int COLUMNS = 5;
+
+    /** The {@code VALUE_LENGTH} of a header without a value. */
+    static final int NULL_LENGTH = Integer.MIN_VALUE;
 
     private final ByteBuffer bytes;
     private final int[] index;
@@ -46,10 +50,43 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
     @Override
     public Header get(int number) {
         int row = number * COLUMNS;
-        return new Header(text(index[row + NAME], index[row + NAME_LENGTH]), value(row));
+        String name = text(index[row + NAME], index[row + NAME_LENGTH]);
+        int length = index[row + VALUE_LENGTH];
+        return length >= 0
+                ? new Header(name, value(row))
+                : Header.of(name, length == NULL_LENGTH ? null : bytes.slice(index[row + VALUE], -length));
     }
 
-    /** Returns the encoded header at this index: a protobuf map entry without its tag and length. */
+    public boolean isText(int number) {
+        return index[number * COLUMNS + VALUE_LENGTH] >= 0;
+    }
+
+    boolean hasRepeatedName() {
+        // Sorting takes less memory than a set of names, and a producer cannot slow it down with hash collisions.
+        Integer[] rows = new Integer[size()];
+        Arrays.setAll(rows, number -> number * COLUMNS);
+        Arrays.sort(rows, this::compareNames);
+        for (int i = 1; i < rows.length; i++) {
+            if (compareNames(rows[i - 1], rows[i]) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int compareNames(int row, int otherRow) {
+        int length = index[row + NAME_LENGTH];
+        int order = length - index[otherRow + NAME_LENGTH];
+        for (int i = 0; order == 0 && i < length; i++) {
+            order = bytes.get(index[row + NAME] + i) - bytes.get(index[otherRow + NAME] + i);
+        }
+        return order;
+    }
+
+    /**
+     * Returns the encoded header at this index, without its tag and length. If the header {@linkplain #isText is text},
+     * this is a valid protobuf map entry.
+     */
     public ByteBuffer entry(int number) {
         ByteBuffer in = bytes.duplicate().position(index[number * COLUMNS + ENTRY]);
         int length = RecordCodec.length(in);
@@ -82,22 +119,25 @@ public final class EncodedHeaders extends AbstractList<Header> implements Random
         return in.slice(start, end - start);
     }
 
-    /** Returns the value of the last header with this name, or null if there is none. */
+    /** Returns the value of the last text header with this name, or null if there is none. */
     String lastValue(String name) {
         byte[] wanted = name.getBytes(StandardCharsets.UTF_8);
         for (int row = index.length - COLUMNS; row >= 0; row -= COLUMNS) {
-            if (index[row + NAME_LENGTH] == wanted.length && isAt(index[row + NAME], wanted)) {
+            if (index[row + VALUE_LENGTH] >= 0
+                    && index[row + NAME_LENGTH] == wanted.length
+                    && isAt(index[row + NAME], wanted)) {
                 return value(row);
             }
         }
         return null;
     }
 
-    /** Returns the total size of all header names and values, in UTF-8 bytes. */
-    int textBytes() {
+    /** Returns the total size of all header names and values. */
+    int contentBytes() {
         int size = 0;
         for (int row = 0; row < index.length; row += COLUMNS) {
-            size += index[row + NAME_LENGTH] + index[row + VALUE_LENGTH];
+            int length = index[row + VALUE_LENGTH];
+            size += index[row + NAME_LENGTH] + (length == NULL_LENGTH ? 0 : Math.abs(length));
         }
         return size;
     }

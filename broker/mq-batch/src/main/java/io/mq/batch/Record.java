@@ -1,8 +1,11 @@
 package io.mq.batch;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -12,11 +15,18 @@ import java.util.stream.Stream;
  * The content of one message, as the producer sent it.
  *
  * @param key selects the partition; messages with equal keys stay in order. An empty key differs from no key.
- * @param payload the message body
+ * @param payload the message body, which is empty in a tombstone
  * @param headers the headers, in the order in which the producer added them
+ * @param createTimeMillis the time that the producer gave the message, in milliseconds since 1970; not negative
+ * @param isTombstone whether the payload is null rather than empty. In a compacted topic, this deletes the key.
  */
 @SuppressWarnings("JavaLangClash") // The name clashes with java.lang.Record, but is released API.
-public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
+public record Record(
+        Optional<ByteBuffer> key,
+        ByteBuffer payload,
+        List<Header> headers,
+        OptionalLong createTimeMillis,
+        boolean isTombstone) {
 
     /**
      * The estimated heap overhead of one decoded header. The estimate covers two sets of objects: those in this record,
@@ -39,17 +49,145 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     /** The prefix of the headers that the broker adds to a dead letter. */
     public static final String DEAD_LETTER_PREFIX = "mq.dead.";
 
-    /** A message header: a name and a text value. */
-    public record Header(String name, String value) {}
+    /**
+     * A message header. Its value is text, binary or null. Bytes that are valid UTF-8 always count as text.
+     *
+     * @param value the text, or the empty string if the value is binary or null
+     * @param binary the bytes of a binary value, otherwise null
+     * @param isNull whether the header has no value
+     */
+    public record Header(String name, String value, ByteBuffer binary, boolean isNull) {
+
+        /** Copies {@code binary}, or converts it to text if it is valid UTF-8. */
+        public Header {
+            if ((binary != null || isNull) && (!value.isEmpty() || (binary != null && isNull))) {
+                throw new IllegalArgumentException(
+                        "header '%s' must be only one of text, binary and null".formatted(name));
+            }
+            if (binary != null && RecordCodec.isUtf8(binary)) {
+                value = RecordCodec.utf8(binary);
+                binary = null;
+            } else if (binary != null) {
+                binary = ByteBuffer.allocate(binary.remaining())
+                        .put(binary.duplicate())
+                        .flip();
+            }
+        }
+
+        /** Creates a text header. */
+        public Header(String name, String value) {
+            this(name, value, null, false);
+        }
+
+        /** Creates a header with a copy of these bytes, or without a value if they are null. */
+        public static Header of(String name, ByteBuffer bytes) {
+            return new Header(name, "", bytes, bytes == null);
+        }
+
+        @Override
+        public ByteBuffer binary() {
+            return binary == null ? null : binary.asReadOnlyBuffer();
+        }
+
+        public boolean isText() {
+            return binary == null && !isNull;
+        }
+
+        /** Returns the bytes of a text or binary value, or null if the header has no value. */
+        public ByteBuffer bytes() {
+            return isText() ? ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)) : binary();
+        }
+
+        /** Returns a header with the same value and another name. */
+        public Header withName(String newName) {
+            return new Header(newName, value, binary, isNull);
+        }
+
+        int valueBytes() {
+            return binary == null ? RecordCodec.utf8Size(value) : binary.remaining();
+        }
+    }
+
+    /** @throws IllegalArgumentException if a tombstone has a payload, or the create time is negative */
+    public Record {
+        if (isTombstone && payload.hasRemaining()) {
+            throw new IllegalArgumentException("a tombstone cannot have a payload");
+        }
+        if (createTimeMillis.orElse(0) < 0) {
+            throw new IllegalArgumentException("the create time must not be before 1970");
+        }
+    }
+
+    /** Creates a record with a payload and no create time. */
+    public Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers) {
+        this(key, payload, headers, OptionalLong.empty(), false);
+    }
+
+    /** Creates a record with a null payload, which deletes its key from a compacted topic. */
+    public static Record tombstone(ByteBuffer key) {
+        return new Record(Optional.of(key), ByteBuffer.allocate(0), List.of(), OptionalLong.empty(), true);
+    }
+
+    public Record withKey(Optional<ByteBuffer> newKey) {
+        return new Record(newKey, payload, headers, createTimeMillis, isTombstone);
+    }
+
+    /** Returns a copy with this payload, which is therefore not a tombstone. */
+    public Record withPayload(ByteBuffer newPayload) {
+        return new Record(key, newPayload, headers, createTimeMillis, false);
+    }
+
+    /** Returns a copy that has only these headers. */
+    public Record withHeaders(List<Header> newHeaders) {
+        return new Record(key, payload, newHeaders, createTimeMillis, isTombstone);
+    }
+
+    public Record withCreateTime(long millis) {
+        return new Record(key, payload, headers, OptionalLong.of(millis), isTombstone);
+    }
+
+    /**
+     * Returns whether the record has something that releases before 0.5 drop when they copy it: a create time, a null
+     * payload, or a header that is not text.
+     */
+    public boolean hasExtendedFields() {
+        return isTombstone || createTimeMillis.isPresent() || !hasOnlyTextHeaders();
+    }
+
+    /** Returns whether a map from names to text would lose a header, because one is repeated or is not text. */
+    public boolean needsHeaderList() {
+        if (!hasOnlyTextHeaders()) {
+            return true;
+        }
+        if (headers.size() < 2) {
+            return false;
+        }
+        if (headers instanceof EncodedHeaders encoded) {
+            return encoded.hasRepeatedName();
+        }
+        Set<String> names = new HashSet<>();
+        return !headers.stream().allMatch(header -> names.add(header.name()));
+    }
+
+    private boolean hasOnlyTextHeaders() {
+        for (int i = 0; i < headers.size(); i++) {
+            if (!(headers instanceof EncodedHeaders encoded
+                    ? encoded.isText(i)
+                    : headers.get(i).isText())) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /** Returns the total size of the key, payload and headers. The message size limit applies to this value. */
     public int sizeInBytes() {
         return key.map(ByteBuffer::remaining).orElse(0) + payload.remaining() + headerBytes();
     }
 
-    /** Returns the total size of all header names and values, in UTF-8 bytes. */
+    /** Returns the total size of all header names and values in bytes, with text as UTF-8. */
     public int headerBytes() {
-        return headers instanceof EncodedHeaders encoded ? encoded.textBytes() : RecordCodec.headersSize(headers);
+        return headers instanceof EncodedHeaders encoded ? encoded.contentBytes() : RecordCodec.headersSize(headers);
     }
 
     /**
@@ -65,14 +203,14 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
         return sizeInBytes() + headerOverheadBytes();
     }
 
-    /** Returns the value of the last header with this name, or null if there is none. */
+    /** Returns the value of the last text header with this name, or null if there is none. */
     public String lastHeaderValue(String name) {
         if (headers instanceof EncodedHeaders encoded) {
             return encoded.lastValue(name);
         }
         String value = null;
         for (Header header : headers) {
-            if (header.name().equals(name)) {
+            if (header.isText() && header.name().equals(name)) {
                 value = header.value();
             }
         }
@@ -95,9 +233,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
     public Record with(List<Header> more) {
         Set<String> names = more.stream().map(Header::name).collect(Collectors.toSet());
         List<Header> kept = without(header -> names.contains(header.name())).headers();
-        return new Record(
-                key,
-                payload,
+        return withHeaders(
                 kept instanceof EncodedHeaders encoded
                         ? encoded.followedBy(more)
                         : Stream.concat(kept.stream(), more.stream()).toList());
@@ -105,9 +241,7 @@ public record Record(Optional<ByteBuffer> key, ByteBuffer payload, List<Header> 
 
     /** Returns a copy of this record without the headers that match the predicate. */
     public Record without(Predicate<Header> isRemoved) {
-        return new Record(
-                key,
-                payload,
+        return withHeaders(
                 headers instanceof EncodedHeaders encoded
                         ? encoded.without(isRemoved)
                         : headers.stream().filter(isRemoved.negate()).toList());

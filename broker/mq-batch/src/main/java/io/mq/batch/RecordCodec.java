@@ -2,11 +2,14 @@ package io.mq.batch;
 
 import io.mq.batch.Record.Header;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Encodes and decodes one record, which is the protobuf message {@code mq.Record} in {@code mq.proto}. Its field
@@ -19,7 +22,13 @@ import java.util.Optional;
  * <tr><td>0x12</td><td>payload = 2</td><td>length, bytes</td></tr>
  * <tr><td>0x1A</td><td>headers = 3, repeated</td><td>length, then a map entry: 0x0A name, 0x12 value</td></tr>
  * <tr><td>0x32</td><td>key = 6, optional</td><td>length, bytes</td></tr>
+ * <tr><td>0x58</td><td>create_time = 11, optional</td><td>varint: milliseconds since 1970</td></tr>
+ * <tr><td>0x60</td><td>null_payload = 12</td><td>varint: 1. Ignored unless the payload is empty</td></tr>
+ * <tr><td>0x6A</td><td>raw_headers = 13, repeated</td><td>like a map entry, but the value is any bytes, or absent</td></tr>
  * </table>
+ *
+ * <p>Fields 3 and 13 are interleaved in the order of the headers. A text header always uses field 3, so that readers
+ * that do not know field 13 still see it.
  */
 public final class RecordCodec {
 
@@ -28,6 +37,9 @@ public final class RecordCodec {
      * decoded header can take 20 times its encoded size.
      */
     public static final int HEADERS_MAX = 100_000;
+
+    /** Stands for an absent create time where a primitive is used. Kafka uses the same value. */
+    public static final long NO_CREATE_TIME = -1;
 
     /** The name of the header in which {@link #withBoundedHeaders} reports how many headers it omitted. */
     public static final String OMITTED_HEADER = "mq.headers.omitted";
@@ -51,17 +63,22 @@ public final class RecordCodec {
      */
     private static final int EAGER_HEADERS_MAX = 1024;
 
-    private static final int PAYLOAD = 2 << 3 | 2;
-    private static final int HEADER = 3 << 3 | 2;
-    private static final int KEY = 6 << 3 | 2;
-    private static final int ENTRY_NAME = 1 << 3 | 2;
-    private static final int ENTRY_VALUE = 2 << 3 | 2;
+    static final int PAYLOAD = 2 << 3 | 2;
+    static final int HEADER = 3 << 3 | 2;
+    static final int KEY = 6 << 3 | 2;
+    static final int CREATE_TIME = 11 << 3;
+    static final int NULL_PAYLOAD = 12 << 3;
+    static final int RAW_HEADER = 13 << 3 | 2;
+    static final int ENTRY_NAME = 1 << 3 | 2;
+    static final int ENTRY_VALUE = 2 << 3 | 2;
 
     private static final int VARINT_BYTES_MAX = 10;
 
+    private static final int UTF8_CHECK_CHARS = 64;
+
     private static final long NON_ASCII_BITS = 0x8080808080808080L;
 
-    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private RecordCodec() {}
 
@@ -71,7 +88,24 @@ public final class RecordCodec {
         for (Header header : record.headers()) {
             size += fieldSize(entrySize(header));
         }
-        return size + record.key().map(k -> fieldSize(k.remaining())).orElse(0);
+        return size + record.key().map(k -> fieldSize(k.remaining())).orElse(0) + scalarsSize(record);
+    }
+
+    private static int scalarsSize(Record record) {
+        return scalarsSize(record.createTimeMillis().orElse(NO_CREATE_TIME), record.isTombstone());
+    }
+
+    static int scalarsSize(long createTimeMillis, boolean isTombstone) {
+        return (createTimeMillis < 0 ? 0 : 1 + Varint.sizeOfLong(createTimeMillis)) + (isTombstone ? 2 : 0);
+    }
+
+    static void putScalars(ByteBuffer target, long createTimeMillis, boolean isTombstone) {
+        if (createTimeMillis >= 0) {
+            Varint.putLong(target.put((byte) CREATE_TIME), createTimeMillis);
+        }
+        if (isTombstone) {
+            target.put((byte) NULL_PAYLOAD).put((byte) 1);
+        }
     }
 
     /**
@@ -85,12 +119,17 @@ public final class RecordCodec {
     static void encode(Record record, ByteBuffer target) {
         putBytes(target, PAYLOAD, record.payload());
         for (Header header : record.headers()) {
-            Varint.put(target, HEADER);
+            Varint.put(target, header.isText() ? HEADER : RAW_HEADER);
             Varint.put(target, entrySize(header));
             putString(target, ENTRY_NAME, header.name());
-            putString(target, ENTRY_VALUE, header.value());
+            if (header.isText()) {
+                putString(target, ENTRY_VALUE, header.value());
+            } else if (!header.isNull()) {
+                putBytes(target, ENTRY_VALUE, header.binary());
+            }
         }
         record.key().ifPresent(key -> putBytes(target, KEY, key));
+        putScalars(target, record.createTimeMillis().orElse(NO_CREATE_TIME), record.isTombstone());
     }
 
     /**
@@ -141,49 +180,69 @@ public final class RecordCodec {
         Optional<ByteBuffer> key = Optional.empty();
         ByteBuffer payload = EMPTY;
         List<Header> headers = List.of();
+        long createTimeMillis = NO_CREATE_TIME;
+        boolean isNull = false;
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
             switch (tag) {
                 case PAYLOAD -> payload = lengthDelimited(in);
                 case KEY -> key = Optional.of(lengthDelimited(in));
-                case HEADER -> {
+                case CREATE_TIME -> createTimeMillis = number(in, tag);
+                case NULL_PAYLOAD -> isNull = number(in, tag) != 0;
+                case HEADER, RAW_HEADER -> {
                     if (headers.size() == eagerHeadersMax) {
                         return decodeWithEncodedHeaders(in.position(start).slice(), false);
                     }
                     headers = headers.isEmpty() ? new ArrayList<>(4) : headers;
-                    headers.add(decodeHeader(lengthDelimited(in)));
+                    headers.add(decodeHeader(lengthDelimited(in), tag == RAW_HEADER));
                 }
                 default -> skip(in, tag);
             }
         }
-        return new Record(key, payload, List.copyOf(headers));
+        return record(key, payload, List.copyOf(headers), createTimeMillis, isNull);
+    }
+
+    private static Record record(
+            Optional<ByteBuffer> key, ByteBuffer payload, List<Header> headers, long createTimeMillis, boolean isNull) {
+        return new Record(
+                key,
+                payload,
+                headers,
+                createTimeMillis < 0 ? OptionalLong.empty() : OptionalLong.of(createTimeMillis),
+                isNull && !payload.hasRemaining());
     }
 
     private static Record decodeWithEncodedHeaders(ByteBuffer in, boolean isTextChecked) {
         Optional<ByteBuffer> key = Optional.empty();
         ByteBuffer payload = EMPTY;
+        long createTimeMillis = NO_CREATE_TIME;
+        boolean isNull = false;
         int[] index = new int[walk(in.duplicate(), isTextChecked) * EncodedHeaders.COLUMNS];
         for (int row = 0; in.hasRemaining(); ) {
             int tag = Varint.get(in);
             switch (tag) {
                 case PAYLOAD -> payload = lengthDelimited(in);
                 case KEY -> key = Optional.of(lengthDelimited(in));
-                case HEADER -> {
-                    indexHeader(in, index, row);
+                case CREATE_TIME -> createTimeMillis = number(in, tag);
+                case NULL_PAYLOAD -> isNull = number(in, tag) != 0;
+                case HEADER, RAW_HEADER -> {
+                    indexHeader(in, index, row, tag == RAW_HEADER);
                     row += EncodedHeaders.COLUMNS;
                 }
                 default -> skip(in, tag);
             }
         }
-        return new Record(key, payload, index.length == 0 ? List.of() : new EncodedHeaders(in, index));
+        List<Header> headers = index.length == 0 ? List.of() : new EncodedHeaders(in, index);
+        return record(key, payload, headers, createTimeMillis, isNull);
     }
 
-    private static void indexHeader(ByteBuffer in, int[] index, int row) {
+    private static void indexHeader(ByteBuffer in, int[] index, int row, boolean isRaw) {
         index[row + EncodedHeaders.ENTRY] = in.position();
         // A header may lack its name or value, which then counts as empty. The index still needs a valid position for
         // both, so default to the start of the header.
         index[row + EncodedHeaders.NAME] = in.position();
         index[row + EncodedHeaders.VALUE] = in.position();
+        index[row + EncodedHeaders.VALUE_LENGTH] = isRaw ? EncodedHeaders.NULL_LENGTH : 0;
         int end = length(in) + in.position();
         while (in.position() < end) {
             int tag = Varint.get(in);
@@ -193,7 +252,9 @@ public final class RecordCodec {
             }
             int length = length(in);
             index[row + (tag == ENTRY_NAME ? EncodedHeaders.NAME : EncodedHeaders.VALUE)] = in.position();
-            index[row + (tag == ENTRY_NAME ? EncodedHeaders.NAME_LENGTH : EncodedHeaders.VALUE_LENGTH)] = length;
+            boolean isBinary = isRaw && tag == ENTRY_VALUE && !isUtf8(in, in.position() + length);
+            index[row + (tag == ENTRY_NAME ? EncodedHeaders.NAME_LENGTH : EncodedHeaders.VALUE_LENGTH)] =
+                    isBinary ? -length : length;
             in.position(in.position() + length);
         }
     }
@@ -217,7 +278,27 @@ public final class RecordCodec {
     }
 
     /**
-     * Checks that any protobuf parser can read the record: it must be well-formed, and its headers must be valid UTF-8.
+     * Returns the key of an encoded record, as a view of {@code source}. For several fields or many records, use one
+     * {@link RecordReader}.
+     *
+     * @throws InvalidBatchException if the bytes are not a valid record
+     */
+    public static Optional<ByteBuffer> key(ByteBuffer source) {
+        return Optional.ofNullable(new RecordReader().read(source).key());
+    }
+
+    /** Like {@link #key}, but returns whether the payload is null. */
+    public static boolean isTombstone(ByteBuffer source) {
+        return new RecordReader().read(source).isTombstone();
+    }
+
+    /** Like {@link #key}, but returns the create time, or {@link #NO_CREATE_TIME}. */
+    public static long createTimeMillis(ByteBuffer source) {
+        return new RecordReader().read(source).createTimeMillis();
+    }
+
+    /**
+     * Checks that any protobuf parser can read the record: it must be well-formed, and its text must be valid UTF-8.
      *
      * @param in the encoded record, which this method consumes completely
      * @throws InvalidBatchException if the record is invalid. For invalid UTF-8, the message names the header.
@@ -227,14 +308,15 @@ public final class RecordCodec {
     }
 
     /**
-     * Returns the encoded bytes that do not count towards the size limit: dead-letter headers, and the tags and lengths
-     * of other headers. This lets a batch restore a message of the maximum size, or its dead letter.
+     * Returns the encoded bytes that do not count towards the size limit: dead-letter headers, the tags and lengths
+     * of other headers, and the create time. This lets a batch restore a message of the maximum size, or its dead letter.
      *
      * @param source a record that has passed {@link #requirePublishable}
      */
     static int exemptBytes(ByteBuffer source) {
-        int bytes = 0;
-        for (Header header : decodeCompactly(source).headers()) {
+        Record record = decodeCompactly(source);
+        int bytes = scalarsSize(record);
+        for (Header header : record.headers()) {
             bytes += fieldSize(entrySize(header)) - (isDeadLetterHeader(header) ? 0 : headersSize(List.of(header)));
         }
         return Math.min(bytes, EXEMPT_BYTES_MAX);
@@ -253,10 +335,24 @@ public final class RecordCodec {
     /**
      * Like {@link #requireReadable}, but also rejects a record with more than {@link #HEADERS_MAX} headers besides
      * those of a dead letter.
+     *
+     * @return the create time, or {@link #NO_CREATE_TIME}
      */
-    static void requirePublishable(ByteBuffer in) {
+    static long requirePublishable(ByteBuffer in) {
         int start = in.position();
-        int headers = walk(in, true);
+        int headers = 0;
+        long createTimeMillis = NO_CREATE_TIME;
+        while (in.hasRemaining()) {
+            int tag = Varint.get(in);
+            if (isHeader(tag)) {
+                skipHeader(in, tag, true);
+                headers++;
+            } else if (tag == CREATE_TIME) {
+                createTimeMillis = number(in, tag);
+            } else {
+                skip(in, tag);
+            }
+        }
         if (headers > HEADERS_MAX
                 && (headers > HEADERS_MAX + EXEMPT_HEADERS_MAX
                         || headers
@@ -264,6 +360,7 @@ public final class RecordCodec {
             throw new InvalidBatchException(
                     "it has %d headers, at most %d are allowed".formatted(headers, HEADERS_MAX));
         }
+        return Math.max(NO_CREATE_TIME, createTimeMillis);
     }
 
     /**
@@ -288,7 +385,7 @@ public final class RecordCodec {
             int start = in.position();
             int tag = Varint.get(in);
             skip(in, tag);
-            if (tag != HEADER || surplus-- <= 0) {
+            if (!isHeader(tag) || surplus-- <= 0) {
                 out.put(in.slice(start, in.position() - start));
             }
         }
@@ -307,14 +404,11 @@ public final class RecordCodec {
 
     /** Validates the structure of a record without decoding it, and returns its number of headers. */
     private static int walk(ByteBuffer in, boolean isTextChecked) {
-        int end = in.limit();
         int headers = 0;
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
-            if (tag == HEADER) {
-                int length = length(in);
-                walkHeader(in.limit(in.position() + length), isTextChecked);
-                in.limit(end);
+            if (isHeader(tag)) {
+                skipHeader(in, tag, isTextChecked);
                 headers++;
             } else {
                 skip(in, tag);
@@ -323,7 +417,19 @@ public final class RecordCodec {
         return headers;
     }
 
-    private static void walkHeader(ByteBuffer in, boolean isTextChecked) {
+    static boolean isHeader(int tag) {
+        return tag == HEADER || tag == RAW_HEADER;
+    }
+
+    /** Validates the header that follows this tag, and advances {@code in} past it. */
+    static void skipHeader(ByteBuffer in, int tag, boolean isTextChecked) {
+        int end = in.limit();
+        int length = length(in);
+        walkHeader(in.limit(in.position() + length), tag == RAW_HEADER, isTextChecked);
+        in.limit(end);
+    }
+
+    private static void walkHeader(ByteBuffer in, boolean isRaw, boolean isTextChecked) {
         int start = in.position();
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
@@ -333,14 +439,18 @@ public final class RecordCodec {
             }
             int length = length(in);
             int next = in.position() + length;
-            if (isTextChecked && !isUtf8(in, next)) {
+            if (isTextChecked && (tag == ENTRY_NAME || !isRaw) && !isUtf8(in, next)) {
                 throw new InvalidBatchException("the %s of header '%s' is not UTF-8"
                         .formatted(
                                 tag == ENTRY_NAME ? "name" : "value",
-                                decodeHeader(in.position(start)).name()));
+                                decodeHeader(in.position(start), isRaw).name()));
             }
             in.position(next);
         }
+    }
+
+    static boolean isUtf8(ByteBuffer bytes) {
+        return isUtf8(bytes, bytes.limit());
     }
 
     private static boolean isUtf8(ByteBuffer in, int end) {
@@ -354,38 +464,41 @@ public final class RecordCodec {
         if (at == end) {
             return true;
         }
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(in.slice(at, end - at));
-            return true;
-        } catch (CharacterCodingException e) {
-            return false;
-        }
+        // Binary headers make invalid input common, so avoid the method that throws.
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer rest = in.slice(at, end - at);
+        CharBuffer ignored = CharBuffer.allocate(UTF8_CHECK_CHARS);
+        CoderResult result;
+        do {
+            result = decoder.decode(rest, ignored.clear(), true);
+        } while (result.isOverflow());
+        return !result.isError();
     }
 
-    private static Header decodeHeader(ByteBuffer in) {
+    private static Header decodeHeader(ByteBuffer in, boolean isRaw) {
         String name = "";
-        String value = "";
+        ByteBuffer value = null;
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
             switch (tag) {
                 case ENTRY_NAME -> name = utf8(lengthDelimited(in));
-                case ENTRY_VALUE -> value = utf8(lengthDelimited(in));
+                case ENTRY_VALUE -> value = lengthDelimited(in);
                 default -> skip(in, tag);
             }
         }
-        return new Header(name, value);
+        return isRaw ? Header.of(name, value) : new Header(name, value == null ? "" : utf8(value));
     }
 
     static int headersSize(List<Header> headers) {
         int size = 0;
         for (Header header : headers) {
-            size += utf8Size(header.name()) + utf8Size(header.value());
+            size += utf8Size(header.name()) + header.valueBytes();
         }
         return size;
     }
 
     /** Returns the content of a length-delimited field, and advances {@code in} past it. */
-    private static ByteBuffer lengthDelimited(ByteBuffer in) {
+    static ByteBuffer lengthDelimited(ByteBuffer in) {
         int length = length(in);
         ByteBuffer content = in.slice(in.position(), length);
         in.position(in.position() + length);
@@ -401,7 +514,20 @@ public final class RecordCodec {
         return length;
     }
 
-    private static void skip(ByteBuffer in, int tag) {
+    /** Reads the value of a varint field. */
+    static long number(ByteBuffer in, int tag) {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
+            byte next = in.get();
+            value |= (next & 0x7FL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw malformed("tag %d cannot be read".formatted(tag));
+    }
+
+    static void skip(ByteBuffer in, int tag) {
         int bytes = switch (tag & 7) {
             case 1 -> 8;
             case 5 -> 4;
@@ -426,15 +552,15 @@ public final class RecordCodec {
         return new InvalidBatchException("not an encoded mq.Record: " + what);
     }
 
-    private static int fieldSize(int contentSize) {
+    static int fieldSize(int contentSize) {
         return 1 + Varint.sizeOf(contentSize) + contentSize;
     }
 
     private static int entrySize(Header header) {
-        return fieldSize(utf8Size(header.name())) + fieldSize(utf8Size(header.value()));
+        return fieldSize(utf8Size(header.name())) + (header.isNull() ? 0 : fieldSize(header.valueBytes()));
     }
 
-    private static void putBytes(ByteBuffer target, int tag, ByteBuffer content) {
+    static void putBytes(ByteBuffer target, int tag, ByteBuffer content) {
         Varint.put(target, tag);
         Varint.put(target, content.remaining());
         if (content.hasArray()) {
@@ -452,7 +578,7 @@ public final class RecordCodec {
         target.put(bytes);
     }
 
-    private static String utf8(ByteBuffer bytes) {
+    static String utf8(ByteBuffer bytes) {
         return utf8(bytes, bytes.position(), bytes.remaining());
     }
 
@@ -466,7 +592,7 @@ public final class RecordCodec {
      * Returns the length of {@code text.getBytes(UTF_8)} without encoding the text. An unpaired surrogate counts as one
      * byte, because it is encoded as '?'.
      */
-    private static int utf8Size(String text) {
+    static int utf8Size(String text) {
         int size = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -28,6 +28,18 @@ final class Varint {
         target.put((byte) rest);
     }
 
+    static int sizeOfLong(long value) {
+        return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    }
+
+    static void putLong(ByteBuffer target, long value) {
+        long rest = value;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            target.put((byte) (rest | 0x80));
+        }
+        target.put((byte) rest);
+    }
+
     /**
      * Reads a varint of at most 31 bits, such as a tag or a length.
      *

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.batch.Record.Header;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +96,74 @@ class RecordCodecTest {
         assertThat(compact.without(header -> header.value().isEmpty()).headers())
                 .isInstanceOf(EncodedHeaders.class)
                 .isEqualTo(record.without(header -> header.value().isEmpty()).headers());
+    }
+
+    @Test
+    void everyDecoderKeepsTheExtendedFields() {
+        RecordReader reader = new RecordReader();
+        Seeds.forEach(1000, random -> {
+            Record record = ExtendedRecords.any(random);
+            ByteBuffer bytes = encoded(record);
+            Record lazy = RecordCodec.decodeLazily(bytes);
+
+            assertThat(RecordCodec.decode(bytes)).isEqualTo(record);
+            assertThat(lazy).isEqualTo(record);
+            assertThat(lazy.sizeInBytes()).isEqualTo(record.sizeInBytes());
+            assertThat(lazy.lastHeaderValue("h1")).isEqualTo(record.lastHeaderValue("h1"));
+            assertThat(lazy.needsHeaderList()).isEqualTo(record.needsHeaderList());
+            assertThat(lazy.hasExtendedFields()).isEqualTo(record.hasExtendedFields());
+            assertThat(RecordCodec.key(bytes)).isEqualTo(record.key());
+            assertThat(RecordCodec.isTombstone(bytes)).isEqualTo(record.isTombstone());
+            assertThat(RecordCodec.createTimeMillis(bytes))
+                    .isEqualTo(record.createTimeMillis().orElse(-1));
+            List<Header> headers = new ArrayList<>();
+            for (reader.read(bytes); reader.nextHeader(); ) {
+                headers.add(Header.of(RecordCodec.utf8(reader.headerName()), reader.headerValue()));
+            }
+            assertThat(headers).isEqualTo(record.headers()).hasSize(reader.headerCount());
+        });
+    }
+
+    @Test
+    void recordsWrittenFieldByFieldDecodeToTheOriginals() {
+        Seeds.forEach(300, random -> {
+            List<Record> records =
+                    Stream.generate(() -> ExtendedRecords.any(random)).limit(5).toList();
+            BatchBuilder builder = new BatchBuilder(Compression.NONE, 0);
+            for (Record record : records) {
+                builder.beginRecord(
+                        record.key().orElse(null),
+                        record.isTombstone() ? null : record.payload(),
+                        record.createTimeMillis().orElse(-1));
+                record.headers().forEach(header -> builder.addHeader(header.name(), header.bytes()));
+                assertThat(builder.endRecord()).isEqualTo(RecordCodec.sizeOf(record));
+            }
+            RecordBatch batch = builder.build();
+
+            batch.requireValid(1 << 20, 1 << 20);
+            assertThat(batch.records()).map(RecordCodec::decode).isEqualTo(records);
+        });
+    }
+
+    @Test
+    void extendedFieldsHaveTheirDocumentedTags() {
+        Record record = Record.tombstone(bytes('K'))
+                .withCreateTime(300)
+                .withHeaders(List.of(Header.of("b", bytes(0xFF)), Header.of("t", bytes('v')), Header.of("n", null)));
+
+        assertThat(HexFormat.of().formatHex(Records.content(encoded(record))))
+                .isEqualTo(
+                        "1200" + "6a060a01621201ff" + "1a060a0174120176" + "6a030a016e" + "32014b" + "58ac02" + "6001");
+        assertThat(record.sizeInBytes()).isEqualTo(1 + 2 + 2 + 1);
+    }
+
+    /** Otherwise a cleaner would delete a key whose value every reader sees. */
+    @Test
+    void nullFlagBesideAPayloadIsIgnored() {
+        ByteBuffer both = bytes(0x12, 1, 'a', 0x60, 1);
+
+        assertThat(RecordCodec.isTombstone(both)).isFalse();
+        assertThat(RecordCodec.decode(both)).isEqualTo(Records.record("a"));
     }
 
     @Test
@@ -220,7 +291,7 @@ class RecordCodecTest {
     @Test
     void corruptRecordDecodesOrThrowsInvalidBatchException() {
         Seeds.forEach(5000, random -> {
-            ByteBuffer bytes = encoded(Records.any(random));
+            ByteBuffer bytes = encoded(random.nextBoolean() ? Records.any(random) : ExtendedRecords.any(random));
             damage(bytes, random);
             decodeOrRefuse(bytes);
         });
