@@ -1,6 +1,8 @@
 package io.mq.core.backup;
 
 import io.mq.core.objectstore.StoredObject;
+import io.mq.core.storage.SegmentVersion;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,6 +34,10 @@ public record Manifest(SnapshotSummary summary, List<ShardFiles> shards) {
 
         /** Marks a file that was already corrupt or missing on the node. What remained of it is saved unchanged. */
         public static final long DAMAGED = -1;
+
+        public SegmentVersion version() {
+            return SegmentVersion.ofLog(Path.of(path)).orElseThrow();
+        }
 
         public boolean isDamaged() {
             return endOffset == DAMAGED;

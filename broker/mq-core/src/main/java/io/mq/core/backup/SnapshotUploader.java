@@ -3,11 +3,11 @@ package io.mq.core.backup;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DiskFile;
-import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -115,10 +115,22 @@ public final class SnapshotUploader {
     private Plan plan(OutgoingSnapshot.Log log, Set<TieredSegment> lost) {
         Map<Long, Manifest.Segment> saved = new TreeMap<>();
         log.files().forEach((base, piece) -> saved.put(base, SegmentBackup.empty(piece.name())));
-        for (Manifest.Segment segment : previous.getOrDefault(log.directory(), List.of())) {
-            if (saved.containsKey(baseOf(segment))
-                    || (segment.bytes() > 0 && segment.endOffset() > log.state().start())) {
-                saved.put(baseOf(segment), segment);
+        NavigableMap<Long, Manifest.Segment> local = new TreeMap<>(saved);
+        List<Manifest.Segment> older = previous.getOrDefault(log.directory(), List.of());
+        // A saved segment may have a value whose tombstone compaction has removed since.
+        Set<String> olderPaths = older.stream().map(Manifest.Segment::path).collect(Collectors.toSet());
+        boolean mayFillIn =
+                local.values().stream().allMatch(own -> !own.version().isCleaned() || olderPaths.contains(own.path()));
+        for (Manifest.Segment segment : older) {
+            long base = baseOf(segment);
+            boolean isSame = local.containsKey(base) && local.get(base).path().equals(segment.path());
+            boolean isMissing =
+                    local.subMap(base, Math.max(base + 1, segment.version().endOffset()))
+                                    .isEmpty()
+                            && segment.bytes() > 0
+                            && segment.endOffset() > log.state().start();
+            if (isSame || (isMissing && mayFillIn)) {
+                saved.put(base, segment);
             }
         }
         List<TieredSegment> tiered = log.tiered().stream()
@@ -145,7 +157,8 @@ public final class SnapshotUploader {
             }
         });
         for (Plan plan : plans) {
-            markMissingOffsets(plan, segments.subMap(path(plan, 0), path(plan, Long.MAX_VALUE)));
+            // '0' is the character after '/'.
+            markMissingOffsets(plan, segments.subMap(plan.log.directory() + "/", plan.log.directory() + "0"));
         }
         List<StoredObject> tiered = plans.stream()
                 .flatMap(plan -> plan.tiered.stream())
@@ -167,18 +180,22 @@ public final class SnapshotUploader {
         NavigableMap<Long, Long> ends = new TreeMap<>(plan.elsewhere);
         segments.values().forEach(segment -> ends.merge(baseOf(segment), segment.endOffset(), Math::max));
         ends.putIfAbsent(state.activeBase(), state.activeBase());
+        long cleanedEnd = SegmentVersion.cleanedEnd(
+                segments.values().stream().map(Manifest.Segment::version).toList());
         long next = state.start();
         boolean isMarked = false;
         for (Map.Entry<Long, Long> range :
                 ends.headMap(state.activeBase(), true).entrySet()) {
             if (next < range.getKey() && !isMarked) {
-                markMissing(path(plan, next), range.getKey(), segments);
+                SegmentVersion missing =
+                        next < cleanedEnd ? SegmentVersion.unknown(next) : SegmentVersion.original(next);
+                markMissing(path(plan, missing), range.getKey(), segments);
             }
             isMarked = range.getValue() == Manifest.Segment.DAMAGED;
             next = Math.max(next, range.getValue());
         }
         if (state.activeBytes() > 0 && ends.get(state.activeBase()) < state.end() && !isMarked) {
-            markMissing(path(plan, state.activeBase()), state.end(), segments);
+            markMissing(path(plan, SegmentVersion.original(state.activeBase())), state.end(), segments);
         }
     }
 
@@ -191,11 +208,11 @@ public final class SnapshotUploader {
                 "offsets %d to %d are missing".formatted(start.endOffset(), endOffset - 1)));
     }
 
-    private static String path(Plan plan, long baseOffset) {
-        return plan.log.directory() + "/" + NumberedFile.name(baseOffset, ".log");
+    private static String path(Plan plan, SegmentVersion segment) {
+        return plan.log.directory() + "/" + segment.logIn(Path.of(""));
     }
 
     private static long baseOf(Manifest.Segment segment) {
-        return NumberedFile.numberOf(Path.of(segment.path()));
+        return segment.version().baseOffset();
     }
 }

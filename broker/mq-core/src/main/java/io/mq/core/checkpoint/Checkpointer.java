@@ -230,10 +230,24 @@ public final class Checkpointer {
         return !transfers.isEmpty() || !backups.isEmpty();
     }
 
-    /** Replaces a segment file with its rewritten copy, unless an open snapshot may be reading that file. */
-    public synchronized void replaceUnlessInSnapshot(SegmentRewrite finished) throws IOException {
-        if (!hasOpenSnapshots()) {
-            finished.replaceOriginal();
+    /**
+     * Replaces segments with their rewritten file. The old files are deleted once no snapshot is open.
+     *
+     * @return false if nothing was replaced, also if the new file would overwrite one that a snapshot may be reading
+     */
+    public synchronized boolean tryReplace(SegmentRewrite finished) throws IOException {
+        if ((finished.overwritesInput() && hasOpenSnapshots()) || !finished.tryReplace()) {
+            return false;
+        }
+        obsoleteFiles.add(finished.log());
+        deleteObsoleteFiles();
+        return true;
+    }
+
+    /** Deletes nothing while an open snapshot may still need the files. */
+    private void deleteObsoleteFiles() {
+        if (transfers.isEmpty() && (backups.isEmpty() || isDiskFull)) {
+            obsoleteFiles.deleteAll();
         }
     }
 
@@ -375,10 +389,8 @@ public final class Checkpointer {
             directory.lastCheckpoint().advanceTo(savedIndex);
             completedNanos = nanoClock.getAsLong();
         } finally {
-            // Delete even if the marker found no space, unless an open snapshot may still need the files.
-            if (transfers.isEmpty() && (backups.isEmpty() || isDiskFull)) {
-                obsoleteFiles.deleteAll();
-            }
+            // Delete even if the marker found no space.
+            deleteObsoleteFiles();
         }
     }
 

@@ -28,8 +28,10 @@ import java.util.stream.Collectors;
 
 /**
  * Receives a snapshot from another node into a staging directory, and then installs it in place of the shard's data.
- * The files from an interrupted transfer are kept. All replicas have identical segments, so the next attempt can resume
- * from any sender. The segments that this node already has are {@linkplain #reuse reused}.
+ * The files from an interrupted transfer are kept. Segments of the same name have the same content on all replicas, so
+ * the next attempt can resume from any sender. The result has exactly the sender's versions of the segments, because a
+ * mix could have a deleted value without its tombstone.
+ * The segments that this node already has are {@linkplain #reuse reused}.
  *
  * <h2>Durability</h2>
  *

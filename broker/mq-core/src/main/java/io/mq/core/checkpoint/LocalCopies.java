@@ -11,6 +11,7 @@ import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.SegmentVersion;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +26,6 @@ import java.util.stream.Collectors;
 /** Finds the files on the receiver of a Raft snapshot that may be the last sound copy of their messages. */
 final class LocalCopies {
 
-    private static final String SUFFIX = ".log";
-
     private LocalCopies() {}
 
     /** Throws if this node has an intact batch in any of the ranges that are damaged in the sender's piece. */
@@ -35,10 +34,13 @@ final class LocalCopies {
         Disk disk = directory.disk();
         Path replaced = directory.topics().resolve(piece.name());
         // A range also covers the following segments if the sender lacks their files.
-        for (Path own : disk.list(replaced.getParent())) {
-            if (NumberedFile.hasSuffix(own, SUFFIX)
-                    && overlaps(ranges, NumberedFile.numberOf(own), Long.MAX_VALUE)
-                    && NumberedFile.numberOf(own) >= NumberedFile.numberOf(replaced)
+        for (SegmentVersion version : SegmentVersion.current(disk.list(replaced.getParent()))) {
+            Path own = version.logIn(replaced.getParent());
+            // This node may have merged the damaged offsets into a file that starts earlier.
+            boolean reachesPiece =
+                    Math.max(version.baseOffset(), version.endOffset() - 1) >= NumberedFile.numberOf(replaced);
+            if (reachesPiece
+                    && overlaps(ranges, version.baseOffset(), Long.MAX_VALUE)
                     && hasIntactBatch(disk, own, ranges)) {
                 throw new IOException(
                         "%s has messages that are damaged on the sender; waiting for the sender to repair it"
@@ -103,7 +105,7 @@ final class LocalCopies {
             if (topic == null) {
                 continue;
             }
-            Path own = directory.partition(topic, row.partition()).resolve(NumberedFile.name(row.baseOffset(), SUFFIX));
+            Path own = SegmentVersion.original(row.baseOffset()).logIn(directory.partition(topic, row.partition()));
             if (!offered.contains(SegmentName.pieceOf(own)) && disk.exists(own) && disk.size(own) > 0) {
                 copies.put(own, row);
             }

@@ -46,11 +46,13 @@ final class ObsoleteFiles {
         }
     }
 
+    void add(SegmentLog log) {
+        pending.putIfAbsent(log, log::deleteObsolete);
+    }
+
     /** Adds what a crash after a checkpoint left behind. A directory stays unless the state records its deletion. */
     void addLeftovers(ShardState state) throws IOException {
-        for (SegmentLog log : state.logs().all()) {
-            pending.putIfAbsent(log, log::deleteObsolete);
-        }
+        state.logs().all().forEach(this::add);
         for (Path path : directory.topicDirectories()) {
             if (ShardDirectory.topicIdOf(path).stream().anyMatch(state::hasDeleted)) {
                 LOG.log(Level.INFO, "Deleting {0}, whose topic was deleted", path);

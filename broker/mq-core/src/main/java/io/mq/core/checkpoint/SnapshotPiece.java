@@ -1,5 +1,7 @@
 package io.mq.core.checkpoint;
 
+import io.mq.core.storage.SegmentVersion;
+
 /**
  * One file of a snapshot.
  *
@@ -18,7 +20,7 @@ public record SnapshotPiece(String name, long bytes) {
      * {@code ..} and lead out of the snapshot directory.
      */
     private static final String SEGMENT =
-            "[A-Za-z0-9._-]{1,244}-[0-9]{1,10}/[0-9]{1,10}(\\.[0-9]{1,2})?/[0-9]{20}\\.log";
+            "[A-Za-z0-9._-]{1,244}-[0-9]{1,10}/[0-9]{1,10}(\\.[0-9]{1,2})?/" + SegmentVersion.STEM + "\\.log";
 
     /**
      * @throws IllegalArgumentException if the name is not a valid piece name, such as a path outside the snapshot

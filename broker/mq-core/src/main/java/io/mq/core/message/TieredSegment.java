@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * @param firstTimeMillis the append time of the first record
  * @param maxTimeMillis the latest append time
  * @param crc the CRC-32C of the object
+ * @param latestTimeMillis an upper bound of the records' timestamps. It is stored only if it differs from
+ *     {@code maxTimeMillis}, which takes records with create times, and so feature level 9.
  */
 public record TieredSegment(
         PartitionId partition,
@@ -23,13 +25,27 @@ public record TieredSegment(
         long firstTimeMillis,
         long maxTimeMillis,
         boolean isEncrypted,
-        int crc) {
+        int crc,
+        long latestTimeMillis) {
 
     /** The prefix of all object names. */
     public static final String PREFIX = "tier/";
 
     private static final Pattern NAME =
-            Pattern.compile(PREFIX + "(\\d+)/(\\d+)/(\\d+)-(\\d+)-(-?\\d+)-(\\d+)-([ep])-([0-9a-f]{8})");
+            Pattern.compile(PREFIX + "(\\d+)/(\\d+)/(\\d+)-(\\d+)-(-?\\d+)-(\\d+)-([ep])-([0-9a-f]{8})(?:-t(\\d+))?");
+
+    /** Creates the row of a segment whose records have no create times. */
+    public TieredSegment(
+            PartitionId partition,
+            long baseOffset,
+            long endOffset,
+            int bytes,
+            long firstTimeMillis,
+            long maxTimeMillis,
+            boolean isEncrypted,
+            int crc) {
+        this(partition, baseOffset, endOffset, bytes, firstTimeMillis, maxTimeMillis, isEncrypted, crc, maxTimeMillis);
+    }
 
     /**
      * Parses an {@linkplain #objectName object name}, or returns empty for any other text. After a crash or a leader
@@ -50,7 +66,8 @@ public record TieredSegment(
                     Long.parseLong(parts.group(5)),
                     Long.parseLong(parts.group(6)),
                     parts.group(7).equals("e"),
-                    Integer.parseUnsignedInt(parts.group(8), 16)));
+                    Integer.parseUnsignedInt(parts.group(8), 16),
+                    Long.parseLong(parts.group(parts.group(9) == null ? 6 : 9))));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
@@ -74,7 +91,7 @@ public record TieredSegment(
     public String objectName() {
         return String.format(
                 Locale.ROOT,
-                PREFIX + "%d/%d/%020d-%d-%d-%d-%s-%08x",
+                PREFIX + "%d/%d/%020d-%d-%d-%d-%s-%08x%s",
                 partition.topicId(),
                 partition.partition(),
                 baseOffset,
@@ -82,7 +99,8 @@ public record TieredSegment(
                 firstTimeMillis,
                 maxTimeMillis,
                 isEncrypted ? "e" : "p",
-                crc);
+                crc,
+                latestTimeMillis == maxTimeMillis ? "" : "-t" + latestTimeMillis);
     }
 
     /** Returns the segment's key in the checkpoint table. */
@@ -96,13 +114,17 @@ public record TieredSegment(
         return firstTimeMillis + Math.round(fraction * (maxTimeMillis - firstTimeMillis));
     }
 
+    /** Packs the row. Nothing may follow it, because its last field is optional. */
     public void pack(Packer out) {
         out.add(partition).add(baseOffset).add(endOffset).add(bytes);
         out.add(firstTimeMillis).add(maxTimeMillis).add(isEncrypted).add(crc);
+        if (latestTimeMillis != maxTimeMillis) {
+            out.add(latestTimeMillis);
+        }
     }
 
     public static TieredSegment unpack(Unpacker in) {
-        return new TieredSegment(
+        TieredSegment row = new TieredSegment(
                 in.nextPartition(),
                 in.nextLong(),
                 in.nextLong(),
@@ -111,6 +133,12 @@ public record TieredSegment(
                 in.nextLong(),
                 in.nextFlag(),
                 in.nextInt());
+        return in.hasNext() ? row.withLatestTime(in.nextLong()) : row;
+    }
+
+    private TieredSegment withLatestTime(long millis) {
+        return new TieredSegment(
+                partition, baseOffset, endOffset, bytes, firstTimeMillis, maxTimeMillis, isEncrypted, crc, millis);
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // The packed buffer spans its whole array.

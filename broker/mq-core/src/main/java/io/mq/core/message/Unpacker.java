@@ -17,6 +17,10 @@ public final class Unpacker {
         this.source = source;
     }
 
+    public boolean hasNext() {
+        return source.hasRemaining();
+    }
+
     public long nextLong() {
         long bits = 0;
         for (int shift = 0; ; shift += 7) {

@@ -22,6 +22,7 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.SegmentVersion;
 import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class RestoreLoss {
     }
 
     private static Path segmentFile(Path directory, long baseOffset) {
-        return directory.resolve(NumberedFile.name(baseOffset, ".log"));
+        return SegmentVersion.original(baseOffset).logIn(directory);
     }
 
     /** Starts a new active segment wherever the old one will not have the size that the image records. */
@@ -279,6 +280,7 @@ final class RestoreLoss {
     private final class BatchWriter implements Closeable {
 
         private final Path directory;
+        private final SegmentVersion version;
         private final Set<StoredObject> older;
         private DiskFile file;
         private boolean isEncrypted;
@@ -287,7 +289,8 @@ final class RestoreLoss {
         BatchWriter(Path first, Set<StoredObject> older) throws IOException {
             this.older = older;
             directory = first.getParent();
-            nextOffset = NumberedFile.numberOf(first);
+            version = SegmentVersion.ofLog(first).orElseThrow();
+            nextOffset = version.baseOffset();
             // This file may stay empty, but a log opens only if a segment file covers its start offset.
             file = disk.create(first);
         }
@@ -337,7 +340,7 @@ final class RestoreLoss {
             if (batch.baseOffset() > nextOffset || (file.size() > 0 && batch.isEncrypted() != isEncrypted)) {
                 skipTo(batch.baseOffset());
                 close();
-                file = disk.create(segmentFile(directory, batch.baseOffset()));
+                file = disk.create(version.from(batch.baseOffset()).logIn(directory));
             }
             file.writeFully(batch.bytes(), file.size());
             isEncrypted = batch.isEncrypted();

@@ -136,8 +136,11 @@ final class BatchMatcher {
                 fill(pending, new Range(tailStart, end), gaps) || (hasMatch ? next == end : hasSeenLastBatch);
         // An old batch that no local segment has was probably tiered or deleted by retention.
         long timeMin = isAligned ? Long.MIN_VALUE : log.lastTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
+        long cleanedTime = log.cleanedTimeMillis();
         place(
                 pending.stream()
+                        // A batch that compaction has changed or removed has no match, but is not missing.
+                        .filter(batch -> batch.timeMillis > cleanedTime)
                         .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
                         .toList(),
                 end);

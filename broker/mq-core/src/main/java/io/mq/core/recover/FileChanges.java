@@ -3,6 +3,7 @@ package io.mq.core.recover;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.SegmentVersion;
 import io.mq.core.storage.ShardDirectory;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -73,8 +74,9 @@ record FileChanges(Path aside, List<Path> moved, List<Path> copied, List<Path> e
         return changes;
     }
 
+    /** Includes the clean point, which is also derived from the segments. */
     private static boolean isIndex(Path file) {
-        return file.getFileName().toString().matches("\\d{20}\\.(time)?index");
+        return file.getFileName().toString().matches(SegmentVersion.STEM + "\\.((time|create)?index|cleanpoint)");
     }
 
     /** Makes the changes durably. Can be repeated after an interruption at any point. */

@@ -8,6 +8,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,7 +37,6 @@ import java.util.zip.CRC32C;
 /** Rewrites one log on the overlay, so that each segment has only intact batches with consecutive offsets. */
 final class LogRepair {
 
-    private static final String SUFFIX = ".log";
     private static final int COPY_BYTES = 1 << 20;
 
     private final OverlayDisk disk;
@@ -44,7 +45,11 @@ final class LogRepair {
     private final int segmentBytes;
     private final LogState recorded;
     private final NavigableMap<Long, Run> segments = new TreeMap<>();
+    private final StoredVersions versions;
     private List<TieredSegment> tiered = List.of();
+
+    /** The cleaned segments that are intact, and so keep their names, by base offset. */
+    private final Map<Long, Path> cleaned = new HashMap<>();
 
     /** The offsets that the log is known to have had. */
     private long knownStart;
@@ -99,7 +104,14 @@ final class LogRepair {
         }
     }
 
-    LogRepair(OverlayDisk disk, PartitionId id, Path directory, int segmentBytes, LogState recorded) {
+    LogRepair(
+            OverlayDisk disk,
+            PartitionId id,
+            Path directory,
+            int segmentBytes,
+            LogState recorded,
+            StoredVersions versions) {
+        this.versions = versions;
         this.disk = disk;
         this.id = id;
         this.directory = directory;
@@ -110,25 +122,40 @@ final class LogRepair {
     }
 
     static boolean isSegment(Path file) {
-        return file.getFileName().toString().matches("0\\d{19}\\.log");
+        return SegmentVersion.ofLog(file).isPresent();
     }
 
     static Path segment(Path directory, long baseOffset) {
-        return directory.resolve(NumberedFile.name(baseOffset, SUFFIX));
+        return SegmentVersion.original(baseOffset).logIn(directory);
     }
 
     Path directory() {
         return directory;
     }
 
+    StoredVersions versions() {
+        return versions;
+    }
+
     private Path file(long baseOffset) {
-        return segment(directory, baseOffset);
+        return cleaned.getOrDefault(baseOffset, segment(directory, baseOffset));
     }
 
     /** Verifies every batch, and splits the segments at the unusable ones. */
     void scan(Predicate<RecordBatch> hasKey) throws IOException {
-        List<Path> files =
-                disk.list(directory).stream().filter(LogRepair::isSegment).toList();
+        List<Path> files = new ArrayList<>();
+        List<SegmentVersion> current = SegmentVersion.current(disk.list(directory));
+        for (Path file :
+                disk.list(directory).stream().filter(LogRepair::isSegment).toList()) {
+            SegmentVersion version = SegmentVersion.ofLog(file).orElseThrow();
+            // A replay from an older state has written the records again that compaction had removed.
+            if (current.contains(version) && (version.isCleaned() || versions.allows(version))) {
+                files.add(file);
+            } else {
+                disk.delete(file);
+            }
+        }
+        knownEnd = Math.max(knownEnd, versions.cleanedEnd());
         for (int i = 0; i < files.size(); i++) {
             long limit = i + 1 < files.size() ? NumberedFile.numberOf(files.get(i + 1)) : Long.MAX_VALUE;
             Deque<Run> runs = new ArrayDeque<>();
@@ -148,6 +175,11 @@ final class LogRepair {
     }
 
     private void split(Path source, Collection<Run> runs) throws IOException {
+        SegmentVersion version = SegmentVersion.ofLog(source).orElseThrow();
+        Range named = new Range(version.baseOffset(), Math.max(version.baseOffset(), version.endOffset()));
+        if (runs.stream().anyMatch(run -> run.offsets.equals(named) && run.position == 0)) {
+            cleaned.put(version.baseOffset(), source);
+        }
         for (Run run : runs) {
             segments.put(run.offsets.start(), run);
             Path target = file(run.offsets.start());
@@ -159,7 +191,8 @@ final class LogRepair {
             }
         }
         Run first = segments.get(NumberedFile.numberOf(source));
-        if (first == null) {
+        // The name of a cleaned segment would supersede its parts. In the new history, they count as originals.
+        if (first == null || !source.equals(file(version.baseOffset()))) {
             disk.delete(source);
         } else if (first.bytes < disk.size(source)) {
             disk.resize(source, first.bytes);
@@ -278,6 +311,13 @@ final class LogRepair {
                 .reduce(recorded.maxTimeMillis(), Math::max);
     }
 
+    /** Returns the latest append time among the offsets that compaction has passed, or {@link Long#MIN_VALUE}. */
+    long cleanedTimeMillis() {
+        return segments.headMap(versions.cleanedEnd()).values().stream()
+                .mapToLong(Run::maxTimeMillis)
+                .reduce(Long.MIN_VALUE, Math::max);
+    }
+
     private boolean endsLocally() {
         return !segments.isEmpty() && segments.lastEntry().getValue().offsets.end() == knownEnd;
     }
@@ -308,11 +348,13 @@ final class LogRepair {
         }
     }
 
-    /** Stores a batch from the journal at offsets that no segment has. */
+    /** Stores a batch from the journal at offsets that no segment has, unless compaction may have removed from it. */
     void insert(RecordBatch batch, long baseOffset) throws IOException {
-        batch.stamp(baseOffset, 0);
-        store(batch);
-        fromJournal += batch.count();
+        if (versions.allowsOriginalAt(baseOffset)) {
+            batch.stamp(baseOffset);
+            store(batch);
+            fromJournal += batch.count();
+        }
     }
 
     /** Stores the missing batches that another copy of a segment has, and returns their number of messages. */
@@ -344,6 +386,7 @@ final class LogRepair {
         Run run = Optional.ofNullable(segments.lowerEntry(baseOffset))
                 .map(Map.Entry::getValue)
                 .filter(before -> !followsTier
+                        && !cleaned.containsKey(before.offsets.start())
                         && before.continuesWith(batch)
                         && before.bytes <= segmentBytes - batch.sizeInBytes())
                 .map(before -> before.with(batch))
@@ -381,8 +424,11 @@ final class LogRepair {
             }
         }
         Run active = segments.get(recorded.activeBase());
-        boolean staysActive =
-                active != null && end == recorded.end() && active.offsets.end() == end && localStart < end;
+        boolean staysActive = active != null
+                && !cleaned.containsKey(recorded.activeBase())
+                && end == recorded.end()
+                && active.offsets.end() == end
+                && localStart < end;
         LogState state = new LogState(
                 start, end, staysActive ? recorded.activeBase() : end, staysActive ? active.bytes : 0, maxTimeMillis());
         return new Result(recorded, state, all, uploads, missing(), withoutKey, fromJournal);
@@ -391,8 +437,10 @@ final class LogRepair {
     private TieredSegment asTiered(Run run) throws IOException {
         CRC32C crc = new CRC32C();
         AtomicLong firstTimeMillis = new AtomicLong();
+        AtomicLong latestTimeMillis = new AtomicLong();
         SegmentSalvage.scan(disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> {
             crc.update(batch.bytes());
+            latestTimeMillis.accumulateAndGet(batch.latestTimeMillis(), Math::max);
             if (position == 0) {
                 firstTimeMillis.set(batch.appendTimeMillis());
             }
@@ -405,6 +453,7 @@ final class LogRepair {
                 firstTimeMillis.get(),
                 run.maxTimeMillis,
                 run.isEncrypted,
-                (int) crc.getValue());
+                (int) crc.getValue(),
+                latestTimeMillis.get());
     }
 }

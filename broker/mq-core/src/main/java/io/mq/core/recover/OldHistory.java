@@ -15,6 +15,7 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.offline.StoredImages;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -87,15 +88,28 @@ record OldHistory(ObjectStore store, History history) {
         Map<String, Set<Manifest.Segment>> byLog = new HashMap<>();
         for (SnapshotId id : repository.ids(history)) {
             try {
-                for (Manifest.Segment segment : repository.read(id).segments().toList()) {
-                    String log = segment.path().substring(0, segment.path().lastIndexOf('/'));
-                    byLog.computeIfAbsent(log, first -> new LinkedHashSet<>()).add(segment);
-                }
+                repository
+                        .read(id)
+                        .segments()
+                        .collect(Collectors.groupingBy(segment ->
+                                segment.path().substring(0, segment.path().lastIndexOf('/'))))
+                        .forEach((log, older) ->
+                                addOlder(byLog.computeIfAbsent(log, first -> new LinkedHashSet<>()), older));
             } catch (CorruptObjectException | NoSuchObjectException e) {
                 report.found("Snapshot %s cannot be used: %s.".formatted(id, e.getMessage()));
             }
         }
         return byLog;
+    }
+
+    /** Leaves out other versions of what compaction has changed since, because they may have deleted values. */
+    private static void addOlder(Set<Manifest.Segment> newer, List<Manifest.Segment> older) {
+        Set<SegmentVersion> versions =
+                newer.stream().map(Manifest.Segment::version).collect(Collectors.toSet());
+        long cleanedEnd = SegmentVersion.cleanedEnd(versions);
+        older.stream()
+                .filter(segment -> segment.version().baseOffset() >= cleanedEnd || versions.contains(segment.version()))
+                .forEach(newer::add);
     }
 
     /** Returns false if the object is missing or damaged. The target may then have received wrong bytes. */

@@ -5,10 +5,10 @@ import io.mq.core.backup.Manifest;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.SegmentSalvage;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +43,10 @@ final class SegmentCopies {
         this.report = report;
     }
 
+    StoredVersions storedVersions(Path directory) throws IOException {
+        return StoredVersions.read(disk, directory);
+    }
+
     /** Downloads a tiered object, and returns whether it has its checksum. */
     boolean isIntact(TieredSegment object) throws IOException {
         return history.orElseThrow().tryDownload(TierObjects.of(object), (bytes, position) -> {}, report);
@@ -50,8 +54,9 @@ final class SegmentCopies {
 
     /** The replay overwrites intact batches if encryption has rewritten their segment since they were journaled. */
     void fillFromOriginals(LogRepair log, Predicate<RecordBatch> hasKey) throws IOException {
-        for (Path file : disk.list(log.directory())) {
-            if (LogRepair.isSegment(file) && overlay.hasOverwritten(file)) {
+        for (SegmentVersion version : SegmentVersion.current(disk.list(log.directory()))) {
+            Path file = version.logIn(log.directory());
+            if (overlay.hasOverwritten(file)) {
                 log.fillFrom(disk, file, hasKey);
             }
         }
@@ -67,7 +72,7 @@ final class SegmentCopies {
                 + log.directory().getFileName();
         List<Range> missing = log.missing();
         long count = 0;
-        for (Copy copy : newestFirst(name, objects)) {
+        for (Copy copy : newestFirst(name, log.versions(), objects)) {
             if (missing.stream().anyMatch(copy.offsets::overlaps)
                     && (isStartKnown || copy.offsets.end() >= log.storedStart())) {
                 count += fill(log, copy, hasKey);
@@ -79,14 +84,17 @@ final class SegmentCopies {
         }
     }
 
-    private List<Copy> newestFirst(String log, List<TieredSegment> objects) throws IOException {
+    private List<Copy> newestFirst(String log, StoredVersions versions, List<TieredSegment> objects)
+            throws IOException {
         if (inSnapshots == null) {
             inSnapshots = history.orElseThrow().segmentsByLog(report);
         }
         List<Copy> copies = new ArrayList<>();
         for (Manifest.Segment segment : inSnapshots.getOrDefault(log, Set.of())) {
             long end = segment.isDamaged() ? Long.MAX_VALUE : segment.endOffset();
-            copies.add(new Copy(new Range(NumberedFile.numberOf(Path.of(segment.path())), end), segment.parts()));
+            if (versions.allows(segment.version())) {
+                copies.add(new Copy(new Range(segment.version().baseOffset(), end), segment.parts()));
+            }
         }
         objects.forEach(object -> copies.add(new Copy(Range.of(object), List.of(TierObjects.of(object)))));
         copies.sort(Comparator.comparingLong(copy -> -copy.offsets.start()));

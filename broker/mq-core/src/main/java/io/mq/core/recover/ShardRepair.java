@@ -153,12 +153,14 @@ final class ShardRepair {
             for (PartitionId id : topic.logs()
                     .filter(log -> topic.shardOf(log.main().partition()) == shard.number())
                     .toList()) {
+                Path directory = shard.directory().partition(topic, id);
                 LogRepair log = new LogRepair(
                         disk,
                         id,
-                        shard.directory().partition(topic, id),
+                        directory,
                         topic.segmentBytes(),
-                        image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW));
+                        image.rows(Logs.LOGS).getOrDefault(id, LogState.NEW),
+                        copies.storedVersions(directory));
                 log.scan(this::hasKey);
                 copies.fillFromOriginals(log, this::hasKey);
                 List<TieredSegment> listed = objects.getOrDefault(id, List.of()).stream()

@@ -43,6 +43,7 @@ final class BatchScanner {
     private long batchBaseOffset;
     private long batchNextOffset;
     private long appendTimeMillis;
+    private long latestTimeMillis;
 
     /**
      * Creates a scanner that fails on a corrupt header.
@@ -141,6 +142,7 @@ final class BatchScanner {
         batchBaseOffset = header.baseOffset();
         batchNextOffset = header.nextOffset();
         appendTimeMillis = header.appendTimeMillis();
+        latestTimeMillis = header.latestTimeMillis();
     }
 
     private void fill() throws IOException {
@@ -172,6 +174,10 @@ final class BatchScanner {
 
     long appendTimeMillis() {
         return appendTimeMillis;
+    }
+
+    long latestTimeMillis() {
+        return latestTimeMillis;
     }
 
     /** Returns the bytes of the current batch. The buffer is valid only until the scanner advances. */

@@ -106,6 +106,14 @@ final class ColdReads {
         return offset;
     }
 
+    /** Returns -1 if no batch from an offset on may have a timestamp of at least this time. */
+    long offsetAtCreateTime(TieredSegment tiered, long timeMillis, long fromOffset) {
+        return cache().use(tiered, entry -> {
+            entry.recordLookup();
+            return entry.segment().offsetAtCreateTime(timeMillis, fromOffset, tiered.endOffset());
+        });
+    }
+
     /** Returns a record's append time if its segment is cached, and otherwise an estimate. Starts no download. */
     long appendTime(TieredSegment tiered, long offset) {
         return Optional.ofNullable(storage.cache().get())

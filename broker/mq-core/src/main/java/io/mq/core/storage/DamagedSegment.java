@@ -63,6 +63,10 @@ public final class DamagedSegment {
         return segment.file();
     }
 
+    public SegmentVersion version() {
+        return segment.version();
+    }
+
     public long baseOffset() {
         return segment.baseOffset();
     }
@@ -144,12 +148,13 @@ public final class DamagedSegment {
     }
 
     /**
-     * Returns whether another segment can begin at an offset. A file that was already missing at startup looks like
+     * Returns whether an original segment can begin at an offset. A file that was already missing at startup looks like
      * the missing end of its predecessor.
      */
     public boolean maySplitAt(long offset) {
         return offset > baseOffset()
                 && log.isComplete(segment)
+                && log.isNeverCleanedFrom(offset)
                 && findSurveyed(offset)
                         .filter(range -> range.toExclusive() == log.endOf(segment))
                         .isPresent();

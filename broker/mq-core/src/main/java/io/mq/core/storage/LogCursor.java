@@ -13,6 +13,9 @@ public final class LogCursor {
     /** The base offset of the segment that {@link #position} refers to, or {@code NO_HINT} if no position is cached. */
     private long segmentBase = NO_HINT;
 
+    /** Tells the versions of that segment apart, because compaction moves its batches. */
+    private long segmentDigest;
+
     /** The file position of the batch that contains {@link #nextOffset}. */
     private int position;
 
@@ -39,6 +42,7 @@ public final class LogCursor {
     public void moveTo(long offset, LogSlice slice, int bytesBefore) {
         nextOffset = offset;
         segmentBase = slice.segmentBase();
+        segmentDigest = slice.segmentDigest();
         position = slice.position() + bytesBefore;
     }
 
@@ -49,8 +53,8 @@ public final class LogCursor {
         return wasKnown;
     }
 
-    boolean hasHintFor(long segment) {
-        return segmentBase == segment;
+    boolean hasHintFor(SegmentVersion segment) {
+        return segmentBase == segment.baseOffset() && segmentDigest == segment.digest();
     }
 
     int position() {

@@ -93,7 +93,10 @@ public final class LogDamage {
 
     /** Adds a segment that has no file, and reports it. */
     void addMissing(LogSegment nearest, long baseOffset) throws IOException {
-        LogSegment missing = LogSegment.sealed(storage.files(), nearest.file().getParent(), baseOffset, 0);
+        SegmentVersion version = log.isNeverCleanedFrom(baseOffset)
+                ? SegmentVersion.original(baseOffset)
+                : SegmentVersion.unknown(baseOffset);
+        LogSegment missing = LogSegment.sealed(storage.files(), nearest.file().getParent(), version, 0);
         segments.insert(nearest, missing);
         report(missing, new NoSuchFileException(missing.file().toString()));
     }
@@ -141,11 +144,11 @@ public final class LogDamage {
         repairs.incrementAndGet();
     }
 
-    /** Reads unverified bytes of a local segment for another replica. Reads nothing if there is no such segment. */
+    /** Reads unverified bytes of an original segment for another replica. Reads nothing if there is no such segment. */
     public void readSegment(long baseOffset, int position, ByteBuffer target) throws IOException {
         LogSegment segment = segments.segmentFor(baseOffset);
         int rest = segment.size() - position;
-        if (segment.baseOffset() == baseOffset && position >= 0 && rest > 0) {
+        if (segment.version().equals(SegmentVersion.original(baseOffset)) && position >= 0 && rest > 0) {
             try (OpenFiles.Lease lease = storage.files().acquire(segment.file())) {
                 lease.file().readFully(target.limit(Math.min(target.limit(), rest)), position);
             } catch (IOException e) {

@@ -25,13 +25,11 @@ public final class LogInspection {
      */
     public record Report(Path file, long baseOffset, long bytes, Optional<String> damage) {}
 
-    /** Inspects all segments in a partition's directory. */
+    /** Inspects the segments in a partition's directory, except for those that compaction has superseded. */
     public static List<Report> inspect(Disk disk, Path directory) throws IOException {
         List<Report> reports = new ArrayList<>();
-        for (Path file : disk.list(directory)) {
-            if (LogSegment.isLog(file)) {
-                reports.add(inspectSegment(disk, file));
-            }
+        for (SegmentVersion segment : SegmentVersion.current(disk.list(directory))) {
+            reports.add(inspectSegment(disk, segment.logIn(directory)));
         }
         return reports;
     }
@@ -51,7 +49,8 @@ public final class LogInspection {
     static void verify(Disk disk, Path file, LogCursor next) throws IOException {
         int bytes = Math.toIntExact(disk.size(file));
         try (OpenFiles files = new OpenFiles(disk, 1)) {
-            LogSegment segment = LogSegment.sealed(files, file.getParent(), next.nextOffset(), bytes);
+            LogSegment segment = LogSegment.sealed(
+                    files, file.getParent(), SegmentVersion.ofLog(file).orElseThrow(), bytes);
             for (int at = 0; at < bytes; ) {
                 at = segment.verify(at, STEP_BYTES, next);
             }

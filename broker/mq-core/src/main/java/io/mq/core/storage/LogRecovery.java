@@ -8,9 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Recovers a log's files at startup, so that they match the checkpoint plus the replayed journal.
@@ -36,6 +42,11 @@ final class LogRecovery {
     /** Whether the active segment's file is longer than the checkpoint recorded. */
     private boolean hasTail;
 
+    /** A cleaned segment that reaches beyond the checkpoint's complete segments, if there is one. */
+    private Optional<SegmentVersion> cleanedLater = Optional.empty();
+
+    private long cleanPoint;
+
     LogRecovery(LogStorage storage, Path directory, LogState checkpoint) {
         this.storage = storage;
         this.directory = directory;
@@ -49,25 +60,32 @@ final class LogRecovery {
      */
     LogSegment[] open() throws IOException {
         OpenFiles files = storage.files();
-        List<LogSegment> segments = new ArrayList<>();
+        List<SegmentVersion> complete = new ArrayList<>();
+        List<SegmentVersion> withIndex = new ArrayList<>();
         for (Path file : storage.disk().list(directory)) {
             if (SegmentRewrite.isLeftover(file) || NumberedFile.hasSuffix(file, SegmentRescue.SUFFIX)) {
                 storage.disk().delete(file);
+            } else if (NumberedFile.hasSuffix(file, CleanPoint.SUFFIX)) {
+                cleanPoint = Math.min(NumberedFile.numberOf(file), checkpoint.activeBase());
             }
-            SegmentIndexes.findBaseOffset(file).ifPresent(indexed::add);
-            if (!LogSegment.isLog(file)) {
+            SegmentVersion.ofIndex(file).ifPresent(withIndex::add);
+            Optional<SegmentVersion> segment = SegmentVersion.ofLog(file);
+            if (segment.isEmpty()) {
                 continue;
             }
-            long base = NumberedFile.numberOf(file);
-            if (base < checkpoint.activeBase()) {
-                int size = Math.toIntExact(storage.disk().size(file));
-                segments.add(LogSegment.sealed(files, directory, base, size));
+            long base = segment.get().baseOffset();
+            if (segment.get().endOffset() > checkpoint.activeBase()) {
+                cleanedLater = segment;
+            } else if (base < checkpoint.activeBase()) {
+                complete.add(segment.get());
             } else if (base > checkpoint.activeBase()) {
                 leftovers.add(base);
                 // Delete the segment's indexes, because they may point to batches that the replay does not restore.
-                SegmentIndexes.sealed(files, directory, base).delete();
+                SegmentIndexes.sealed(files, directory, segment.get()).delete();
             }
         }
+        withIndex.forEach(version -> indexed.add(version.baseOffset()));
+        List<LogSegment> segments = openComplete(complete, withIndex);
         LogSegment active = LogSegment.active(
                 files,
                 directory,
@@ -78,6 +96,70 @@ final class LogRecovery {
         hasTail = requireForced(active) > active.size();
         segments.add(active);
         return segments.toArray(LogSegment[]::new);
+    }
+
+    /** Deletes the segments that a rewrite has superseded, and opens the others. */
+    private List<LogSegment> openComplete(List<SegmentVersion> found, List<SegmentVersion> withIndex)
+            throws IOException {
+        NavigableMap<Long, LogSegment> segments = new TreeMap<>();
+        for (SegmentVersion version : SegmentVersion.withoutSuperseded(found)) {
+            int size = Math.toIntExact(storage.disk().size(version.logIn(directory)));
+            segments.put(version.baseOffset(), sealed(version, size));
+        }
+        List<SegmentVersion> named =
+                Stream.concat(found.stream(), withIndex.stream()).distinct().toList();
+        if (named.stream().anyMatch(SegmentVersion::isCleaned)) {
+            addMissing(named, segments);
+            deleteOthers(named, segments);
+        }
+        return new ArrayList<>(segments.values());
+    }
+
+    /** Adds the segments of which only the index is left. In a compacted log, a repair needs to know their versions. */
+    private void addMissing(List<SegmentVersion> named, NavigableMap<Long, LogSegment> segments) {
+        for (SegmentVersion version : SegmentVersion.withoutSuperseded(named)) {
+            long end = Math.max(version.endOffset(), version.baseOffset() + 1);
+            // If an input is present, a crash has undone the rename of the indexed segment.
+            if (end <= checkpoint.activeBase()
+                    && segments.subMap(version.baseOffset(), end).isEmpty()) {
+                segments.put(version.baseOffset(), sealed(version, 0));
+            }
+        }
+    }
+
+    private void deleteOthers(List<SegmentVersion> named, Map<Long, LogSegment> segments) throws IOException {
+        Set<SegmentVersion> kept =
+                segments.values().stream().map(LogSegment::version).collect(Collectors.toSet());
+        List<SegmentVersion> others = named.stream()
+                .filter(version -> !kept.contains(version) && version.baseOffset() < checkpoint.activeBase())
+                .toList();
+        if (!others.isEmpty() && cleanedLater.isEmpty()) {
+            // The process may have died between a replacement's rename and its fsync.
+            storage.disk().forceDirectory(directory);
+            for (SegmentVersion version : others) {
+                sealed(version, 0).delete();
+            }
+        }
+    }
+
+    private LogSegment sealed(SegmentVersion version, int size) {
+        return LogSegment.sealed(storage.files(), directory, version, size);
+    }
+
+    /** Returns the stored clean point. Call this after {@link #open}. */
+    long cleanPoint() {
+        return cleanPoint;
+    }
+
+    /** Only checkpointed segments are cleaned. A replay from an older checkpoint would restore removed records. */
+    void requireCurrentCheckpoint() throws CorruptFileException {
+        if (cleanedLater.isPresent()) {
+            throw new CorruptFileException(
+                    cleanedLater.get().logIn(directory),
+                    0,
+                    "this segment was compacted after a later checkpoint than the one found, whose active segment starts at offset %d"
+                            .formatted(checkpoint.activeBase()));
+        }
     }
 
     /** Returns the size of the active segment's file. Throws if the file is shorter than the checkpoint recorded. */
@@ -129,7 +211,7 @@ final class LogRecovery {
             }
         }
         for (long base : leftovers) {
-            LogSegment leftover = LogSegment.sealed(storage.files(), directory, base, 0);
+            LogSegment leftover = sealed(SegmentVersion.original(base), 0);
             cutBytes += sizeOnDisk(leftover);
             leftover.delete();
         }

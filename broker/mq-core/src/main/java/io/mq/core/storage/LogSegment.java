@@ -20,18 +20,17 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * A segment of a partition's log: a file named after its base offset, plus an offset index and a time index. The file
+ * A segment of a partition's log: a file named after its {@link SegmentVersion}, plus its indexes. The file
  * is a sequence of batches in the {@link RecordBatch} format, without gaps or padding.
  *
  * <p>One thread writes. Any number of threads may read the first {@link #size()} bytes.
  */
 final class LogSegment {
 
-    private static final String LOG_SUFFIX = ".log";
-
     private final OpenFiles files;
     private final Path directory;
     private final Path file;
+    private final SegmentVersion version;
     private final long baseOffset;
 
     /** The positions of the batches that follow damage which a scan cannot step over, by their offsets. */
@@ -70,17 +69,22 @@ final class LogSegment {
     /** Whether the segment's batches are encrypted, or null if that has not been checked yet. */
     private volatile Boolean isEncrypted;
 
+    /** The latest append time in a complete segment, or null until {@link #maxTimeMillis()} has read it. */
+    private volatile Long maxTimeMillis;
+
     /**
      * The indexes of this segment while it is being written. Set to null when the segment is complete, to save memory.
      * Lookups then open the indexes on demand.
      */
     private volatile SegmentIndexes activeIndexes;
 
-    private LogSegment(OpenFiles files, Path directory, long baseOffset, int size, SegmentIndexes activeIndexes) {
+    private LogSegment(
+            OpenFiles files, Path directory, SegmentVersion version, int size, SegmentIndexes activeIndexes) {
         this.files = files;
         this.directory = directory;
-        this.file = logFile(directory, baseOffset);
-        this.baseOffset = baseOffset;
+        this.file = version.logIn(directory);
+        this.version = version;
+        this.baseOffset = version.baseOffset();
         this.size = size;
         this.written = size;
         this.reserved = size;
@@ -103,31 +107,31 @@ final class LogSegment {
      * @param maxTime the latest append time of any record in the log so far
      */
     static LogSegment active(OpenFiles files, Path directory, long baseOffset, int size, long endOffset, long maxTime) {
-        SegmentIndexes indexes = SegmentIndexes.active(files, directory, baseOffset, size, endOffset, maxTime);
-        return new LogSegment(files, directory, baseOffset, size, indexes);
+        SegmentVersion version = SegmentVersion.original(baseOffset);
+        SegmentIndexes indexes = SegmentIndexes.active(files, directory, version, size, endOffset, maxTime);
+        return new LogSegment(files, directory, version, size, indexes);
     }
 
     /** Opens a complete segment, which accepts no more appends. */
-    static LogSegment sealed(OpenFiles files, Path directory, long baseOffset, int size) {
-        return new LogSegment(files, directory, baseOffset, size, null);
+    static LogSegment sealed(OpenFiles files, Path directory, SegmentVersion version, int size) {
+        return new LogSegment(files, directory, version, size, null);
     }
 
-    /** Returns the path of a segment's log, index or temporary file, depending on the suffix. */
-    static Path fileOf(Path directory, long baseOffset, String suffix) {
-        return directory.resolve(NumberedFile.name(baseOffset, suffix));
-    }
-
-    /** Returns the path of the log file of the segment with the given base offset. */
+    /** Returns the path of the original segment with the given base offset. */
     static Path logFile(Path directory, long baseOffset) {
-        return fileOf(directory, baseOffset, LOG_SUFFIX);
+        return SegmentVersion.original(baseOffset).logIn(directory);
     }
 
     static boolean isLog(Path file) {
-        return NumberedFile.hasSuffix(file, LOG_SUFFIX);
+        return NumberedFile.hasSuffix(file, SegmentVersion.LOG_SUFFIX);
     }
 
     Path file() {
         return file;
+    }
+
+    SegmentVersion version() {
+        return version;
     }
 
     long baseOffset() {
@@ -148,6 +152,7 @@ final class LogSegment {
             isEncrypted = batch.isEncrypted();
         }
         activeIndexes.add(reserved, batch.baseOffset(), batch.appendTimeMillis());
+        activeIndexes.createTimes().add(reserved, batch.nextOffset(), batch.latestTimeMillis());
         reserved += batch.sizeInBytes();
     }
 
@@ -280,6 +285,7 @@ final class LogSegment {
     private void closeIndexesIfComplete() throws IOException {
         if (isSealed && size == reserved) {
             activeIndexes.flush();
+            activeIndexes.createTimes().complete();
             activeIndexes = null;
         }
     }
@@ -298,7 +304,7 @@ final class LogSegment {
         int from;
         int first;
         try (OpenFiles.Lease lease = files.acquire(file)) {
-            from = cursor.hasHintFor(baseOffset) ? cursor.position() : find(lease, cursor.nextOffset(), end);
+            from = cursor.hasHintFor(version) ? cursor.position() : find(lease, cursor.nextOffset(), end);
             if (from >= end) {
                 return LogSlice.EMPTY;
             }
@@ -322,7 +328,7 @@ final class LogSegment {
 
     private LogSlice sliceOf(ByteBuffer bytes, int position, LogCursor cursor) throws CorruptFileException {
         List<RecordBatch> batches = checkedBatches(bytes, position, cursor.nextOffset());
-        return new LogSlice(baseOffset, position, batches, bytes.slice(0, LogSlice.sizeOf(batches)));
+        return new LogSlice(baseOffset, version.digest(), position, batches, bytes.slice(0, LogSlice.sizeOf(batches)));
     }
 
     /**
@@ -425,6 +431,7 @@ final class LogSegment {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             indexes(lease);
         }
+        createTimes();
     }
 
     private SegmentIndexes indexes(OpenFiles.Lease lease) throws IOException {
@@ -432,7 +439,7 @@ final class LogSegment {
         if (indexes != null) {
             return indexes;
         }
-        SegmentIndexes stored = SegmentIndexes.sealed(files, directory, baseOffset);
+        SegmentIndexes stored = SegmentIndexes.sealed(files, directory, version);
         if (stored.isMissing()) {
             rebuildIndexes(lease, stored);
         }
@@ -443,7 +450,7 @@ final class LogSegment {
         if (isReplaced || !missing.isMissing()) {
             return;
         }
-        missing.delete();
+        missing.deleteOffsetsAndTimes();
         try {
             BatchScanner scanner = BatchScanner.tolerant(file, lease.file(), 0, size);
             for (; scanner.hasBatch(); scanner.advance()) {
@@ -455,6 +462,52 @@ final class LogSegment {
         missing.flush();
     }
 
+    /**
+     * Returns the first offset from {@code fromOffset} on whose batch may have a timestamp of at least
+     * {@code timeMillis}, or -1 if there is none before {@code endOffset}.
+     */
+    long offsetAtCreateTime(long timeMillis, long fromOffset, long endOffset) throws IOException {
+        int end = size;
+        long from = Math.max(fromOffset, createTimes().offsetBefore(timeMillis));
+        if (from >= endOffset) {
+            return -1;
+        }
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            BatchScanner scanner = new BatchScanner(file, lease.file(), find(lease, from, end), end);
+            for (; scanner.hasBatch(); scanner.advance()) {
+                if (scanner.latestTimeMillis() >= timeMillis) {
+                    return Math.max(from, scanner.batchBaseOffset());
+                }
+            }
+            return -1;
+        }
+    }
+
+    private CreateTimeIndex createTimes() throws IOException {
+        SegmentIndexes indexes = activeIndexes;
+        if (indexes != null) {
+            return indexes.createTimes();
+        }
+        CreateTimeIndex stored =
+                SegmentIndexes.sealed(files, directory, version).createTimes();
+        if (stored.isMissing()) {
+            rebuildCreateTimes(stored);
+        }
+        return stored;
+    }
+
+    private synchronized void rebuildCreateTimes(CreateTimeIndex missing) throws IOException {
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            if (isReplaced || !missing.isMissing()) {
+                return;
+            }
+            for (var at = new BatchScanner(file, lease.file(), 0, size); at.hasBatch(); at.advance()) {
+                missing.add(at.position(), at.batchNextOffset(), at.latestTimeMillis());
+            }
+            missing.complete();
+        }
+    }
+
     /** Returns the position of the last indexed batch that starts at or before an offset. */
     int indexedPosition(long offset) throws IOException {
         try (OpenFiles.Lease lease = files.acquire(file)) {
@@ -464,7 +517,7 @@ final class LogSegment {
 
     /** Deletes the indexes of a complete segment. The next lookup rebuilds them. */
     synchronized void discardIndexes() throws IOException {
-        SegmentIndexes.sealed(files, directory, baseOffset).delete();
+        SegmentIndexes.sealed(files, directory, version).delete();
         files.disk().forceDirectory(directory);
     }
 
@@ -484,6 +537,20 @@ final class LogSegment {
             }
             return -1;
         }
+    }
+
+    /** Returns the latest append time in a complete segment. */
+    long maxTimeMillis() throws IOException {
+        if (maxTimeMillis == null) {
+            try (OpenFiles.Lease lease = files.acquire(file)) {
+                long latest = 0;
+                for (var at = new BatchScanner(file, lease.file(), 0, size); at.hasBatch(); at.advance()) {
+                    latest = Math.max(latest, at.appendTimeMillis());
+                }
+                maxTimeMillis = latest;
+            }
+        }
+        return maxTimeMillis;
     }
 
     /** Returns the append time of the record at an offset, or empty if this segment ends before the offset. */
@@ -597,18 +664,19 @@ final class LogSegment {
         discardIndexes();
     }
 
-    /**
-     * Renames another file over this segment's file, and returns the new segment. Reads in progress continue on the old
-     * file.
-     */
-    LogSegment replaceBy(Path other, int otherSize) throws IOException {
+    /** Records that a file of another name has replaced this segment. Its own files stay valid until they are deleted. */
+    synchronized void markSuperseded() {
+        isReplaced = true;
+    }
+
+    /** Renames another file to this segment's name. Reads in progress continue on a file that had the name before. */
+    void takeOver(Path other) throws IOException {
         files.disk().rename(other, file);
         files.forget(file);
-        return sealed(files, directory, baseOffset, otherSize);
     }
 
     void delete() throws IOException {
-        SegmentIndexes.sealed(files, directory, baseOffset).delete();
+        SegmentIndexes.sealed(files, directory, version).delete();
         files.forget(file);
         files.disk().delete(file);
         // A reader may have reopened the file in between, and an open file keeps its disk space.

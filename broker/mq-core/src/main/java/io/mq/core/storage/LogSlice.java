@@ -8,12 +8,19 @@ import java.util.List;
  * A run of consecutive, verified batches that were read from a log.
  *
  * @param segmentBase the base offset of the segment that holds the batches
+ * @param segmentDigest the {@linkplain SegmentVersion#digest digest} of that segment
  * @param position the file position of the first batch
  * @param bytes the concatenated bytes of all the batches
  */
-public record LogSlice(long segmentBase, int position, List<RecordBatch> batches, ByteBuffer bytes) {
+public record LogSlice(
+        long segmentBase, long segmentDigest, int position, List<RecordBatch> batches, ByteBuffer bytes) {
 
     static final LogSlice EMPTY = new LogSlice(-1, 0, List.of(), ByteBuffer.allocate(0));
+
+    /** Creates a slice of an original segment. */
+    public LogSlice(long segmentBase, int position, List<RecordBatch> batches, ByteBuffer bytes) {
+        this(segmentBase, 0, position, batches, bytes);
+    }
 
     public boolean isEmpty() {
         return batches.isEmpty();
@@ -33,7 +40,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
             return this;
         }
         List<RecordBatch> first = batches.subList(0, count);
-        return new LogSlice(segmentBase, position, first, bytes.slice(0, sizeOf(first)));
+        return new LogSlice(segmentBase, segmentDigest, position, first, bytes.slice(0, sizeOf(first)));
     }
 
     /**
@@ -41,7 +48,7 @@ public record LogSlice(long segmentBase, int position, List<RecordBatch> batches
      * disk.
      */
     public LogSlice withDecrypted(List<RecordBatch> decrypted, ByteBuffer decryptedBytes) {
-        return new LogSlice(segmentBase, position, decrypted, decryptedBytes);
+        return new LogSlice(segmentBase, segmentDigest, position, decrypted, decryptedBytes);
     }
 
     static int sizeOf(List<RecordBatch> batches) {

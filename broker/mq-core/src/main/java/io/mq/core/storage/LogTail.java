@@ -35,6 +35,11 @@ final class LogTail {
         runs.put(run.baseOffset(), run);
     }
 
+    /** Drops the batches before an offset, which compaction may have removed. Any thread may call this. */
+    void removeBefore(long offset) {
+        runs.headMap(offset).clear();
+    }
+
     void remove(Run run) {
         runs.remove(run.baseOffset(), run);
     }

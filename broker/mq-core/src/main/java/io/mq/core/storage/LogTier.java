@@ -97,6 +97,12 @@ public final class LogTier {
         return gap == null || gap.getValue() <= offset ? offset : skipGap(gap.getValue());
     }
 
+    /** Returns where the batches of a segment end: at the next segment's base offset, or at a gap before that. */
+    long endBeforeGap(long baseOffset, long nextBaseOffset) {
+        Long gap = gaps.higherKey(baseOffset);
+        return gap == null ? nextBaseOffset : Math.min(nextBaseOffset, gap);
+    }
+
     /** Returns the start of the gap that contains an offset, which must be in a gap. */
     public long startOfGap(long offset) {
         return gaps.floorKey(offset);
@@ -174,8 +180,7 @@ public final class LogTier {
         for (int i = 0; i + 1 < local.length; i++) {
             long next = local[i + 1].baseOffset();
             if (next > tieredEnd && next <= visibleEnd && skipGap(local[i].baseOffset()) < next) {
-                Long gap = gaps.higherKey(local[i].baseOffset());
-                long end = gap == null ? next : Math.min(next, gap);
+                long end = endBeforeGap(local[i].baseOffset(), next);
                 pending.add(new Pending(local[i].file(), local[i].baseOffset(), end, local[i].size()));
             }
         }

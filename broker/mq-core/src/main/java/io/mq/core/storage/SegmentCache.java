@@ -194,7 +194,8 @@ public final class SegmentCache implements Closeable {
 
     private CacheEntry enqueue(TieredSegment tiered) {
         Path own = directory.resolve(Long.toString(++entriesCreated));
-        CacheEntry entry = new CacheEntry(tiered, LogSegment.sealed(files, own, tiered.baseOffset(), tiered.bytes()));
+        CacheEntry entry = new CacheEntry(
+                tiered, LogSegment.sealed(files, own, SegmentVersion.original(tiered.baseOffset()), tiered.bytes()));
         waiting.put(tiered, entry);
         scheduler.execute(this::schedule);
         return entry;

@@ -23,16 +23,16 @@ public record SegmentFile(Path file, long bytes) {
      */
     public static List<SegmentFile> of(Disk disk, Path directory, LogState checkpoint) throws IOException {
         List<SegmentFile> files = new ArrayList<>();
-        for (Path file : disk.list(directory)) {
-            if (!LogSegment.isLog(file) || NumberedFile.numberOf(file) > checkpoint.activeBase()) {
+        for (SegmentVersion segment : SegmentVersion.current(disk.list(directory))) {
+            if (segment.baseOffset() > checkpoint.activeBase()) {
                 continue;
             }
-            if (NumberedFile.numberOf(file) <= checkpoint.start()) {
+            if (segment.baseOffset() <= checkpoint.start()) {
                 // All earlier segments end before the log start offset, so they are not needed.
                 files.clear();
             }
-            if (NumberedFile.numberOf(file) < checkpoint.activeBase()) {
-                files.add(new SegmentFile(file, disk.size(file)));
+            if (segment.baseOffset() < checkpoint.activeBase()) {
+                files.add(new SegmentFile(segment.logIn(directory), disk.size(segment.logIn(directory))));
             }
         }
         if (checkpoint.activeBytes() > 0) {

@@ -1,20 +1,16 @@
 package io.mq.core.storage;
 
-import io.mq.core.file.NumberedFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
-import java.util.regex.Pattern;
 
 /**
- * The two indexes of a segment. The offset index maps offsets to file positions, and the time index maps append times
- * to offsets. One thread adds entries, and any thread may search.
+ * The indexes of a segment. The offset index maps offsets to file positions, and the time index maps append times to
+ * offsets. The {@link CreateTimeIndex} is built separately, because older versions did not write it. One thread adds entries, and any thread may search.
  */
 final class SegmentIndexes {
 
-    private static final String OFFSETS_SUFFIX = ".index";
+    static final String OFFSETS_SUFFIX = ".index";
     private static final String TIMES_SUFFIX = ".timeindex";
-    private static final Pattern OFFSETS_NAME = Pattern.compile("[0-9]+" + Pattern.quote(OFFSETS_SUFFIX));
 
     /**
      * The minimum number of bytes between two indexed batches. It is also roughly the most that a lookup has to scan.
@@ -23,6 +19,7 @@ final class SegmentIndexes {
 
     private final SparseIndex offsets;
     private final SparseIndex times;
+    private final CreateTimeIndex createTimes;
 
     /** The file position of the last indexed batch. Used only by the writer. */
     private int lastPosition = -INTERVAL_BYTES;
@@ -37,9 +34,10 @@ final class SegmentIndexes {
     private long lastTimeKey;
 
     private SegmentIndexes(
-            OpenFiles files, Path directory, long segmentBase, int sizeLimit, long endLimit, long maxTime) {
-        this.offsets = new SparseIndex(files, LogSegment.fileOf(directory, segmentBase, OFFSETS_SUFFIX), sizeLimit);
-        this.times = new SparseIndex(files, LogSegment.fileOf(directory, segmentBase, TIMES_SUFFIX), endLimit);
+            OpenFiles files, Path directory, SegmentVersion version, int sizeLimit, long endLimit, long maxTime) {
+        this.offsets = new SparseIndex(files, version.fileIn(directory, OFFSETS_SUFFIX), sizeLimit);
+        this.times = new SparseIndex(files, version.fileIn(directory, TIMES_SUFFIX), endLimit);
+        this.createTimes = new CreateTimeIndex(files, directory, version, endLimit == Long.MAX_VALUE);
         this.maxTime = maxTime;
         this.lastTimeKey = maxTime;
     }
@@ -49,20 +47,13 @@ final class SegmentIndexes {
      * discarded.
      */
     static SegmentIndexes active(
-            OpenFiles files, Path directory, long segmentBase, int size, long endOffset, long maxTime) {
-        return new SegmentIndexes(files, directory, segmentBase, size, endOffset, maxTime);
+            OpenFiles files, Path directory, SegmentVersion version, int size, long endOffset, long maxTime) {
+        return new SegmentIndexes(files, directory, version, size, endOffset, maxTime);
     }
 
     /** Opens the indexes of a complete segment, which accepts no more appends. */
-    static SegmentIndexes sealed(OpenFiles files, Path directory, long segmentBase) {
-        return new SegmentIndexes(files, directory, segmentBase, Integer.MAX_VALUE, Long.MAX_VALUE, 0);
-    }
-
-    /** Returns the base offset of a segment if the file is its offset index. */
-    static OptionalLong findBaseOffset(Path file) {
-        return OFFSETS_NAME.matcher(file.getFileName().toString()).matches()
-                ? OptionalLong.of(NumberedFile.numberOf(file))
-                : OptionalLong.empty();
+    static SegmentIndexes sealed(OpenFiles files, Path directory, SegmentVersion version) {
+        return new SegmentIndexes(files, directory, version, Integer.MAX_VALUE, Long.MAX_VALUE, 0);
     }
 
     /** Records an appended batch. Adds index entries if the batch is far enough from the last indexed batch. */
@@ -97,6 +88,10 @@ final class SegmentIndexes {
         return times.floor(timeMillis - 1, otherwise);
     }
 
+    CreateTimeIndex createTimes() {
+        return createTimes;
+    }
+
     void flushIfMany() throws IOException {
         offsets.flushIfMany();
         times.flushIfMany();
@@ -117,8 +112,13 @@ final class SegmentIndexes {
         return offsets.isMissing() || times.isMissing();
     }
 
-    void delete() throws IOException {
+    void deleteOffsetsAndTimes() throws IOException {
         offsets.delete();
         times.delete();
+    }
+
+    void delete() throws IOException {
+        deleteOffsetsAndTimes();
+        createTimes.delete();
     }
 }

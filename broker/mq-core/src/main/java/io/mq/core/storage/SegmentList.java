@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class SegmentList {
      */
     private volatile boolean isDeleted;
 
-    /** The obsolete segments whose files could not be deleted. Guarded by {@code this}. */
+    /** The segments that have left the list, but whose files still exist. Guarded by {@code this}. */
     private List<LogSegment> undeleted = List.of();
 
     SegmentList(LogSegment[] segments) {
@@ -92,7 +93,7 @@ final class SegmentList {
     /** Changes a segment's file, which is neither deleted nor replaced in the meantime. */
     synchronized void change(LogSegment segment, Action change) throws IOException {
         if (!isCurrent(segment)) {
-            throw new IOException(segment.file() + " has been deleted or replaced");
+            throw new SegmentGoneException(segment);
         }
         change.run();
     }
@@ -110,15 +111,35 @@ final class SegmentList {
         });
     }
 
-    /** Replaces a segment's file. Returns false if the segment or the log has been deleted. */
-    synchronized boolean replace(LogSegment segment, Path file, int size) throws IOException {
-        int at = List.of(segments).indexOf(segment);
-        if (at < 0 || isDeleted) {
+    /** Changes the log's directory, and returns false instead if the log has been deleted. */
+    synchronized boolean unlessDeleted(Action change) throws IOException {
+        if (!isDeleted) {
+            change.run();
+        }
+        return !isDeleted;
+    }
+
+    /**
+     * Makes a file the segment that replaces adjacent others. Returns false if one of them is no longer current.
+     *
+     * @param onRenamed runs before anything can delete the replaced files
+     */
+    synchronized boolean tryReplace(List<LogSegment> inputs, Path file, LogSegment output, Runnable onRenamed)
+            throws IOException {
+        List<LogSegment> changed = new ArrayList<>(List.of(segments));
+        int at = Collections.indexOfSubList(changed, inputs);
+        if (at < 0 || !inputs.stream().allMatch(this::isCurrent)) {
             return false;
         }
-        LogSegment[] changed = segments.clone();
-        changed[at] = segment.replaceBy(file, size);
-        segments = changed;
+        output.takeOver(file);
+        onRenamed.run();
+        changed.subList(at, at + inputs.size()).clear();
+        changed.add(at, output);
+        segments = changed.toArray(LogSegment[]::new);
+        if (!output.version().equals(inputs.get(0).version())) {
+            inputs.forEach(LogSegment::markSuperseded);
+            undeleted = Stream.concat(undeleted.stream(), inputs.stream()).toList();
+        }
         return true;
     }
 
@@ -165,10 +186,12 @@ final class SegmentList {
     }
 
     void delete() throws IOException {
+        List<LogSegment> all;
         synchronized (this) {
             isDeleted = true;
+            all = Stream.concat(undeleted.stream(), Stream.of(segments)).toList();
         }
-        for (LogSegment segment : segments) {
+        for (LogSegment segment : all) {
             segment.delete();
         }
     }

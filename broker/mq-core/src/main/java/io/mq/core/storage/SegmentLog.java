@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The log of one partition: batches with consecutive offsets, stored in segment files. The oldest segments may be
@@ -35,6 +37,9 @@ import java.util.function.IntFunction;
  */
 public final class SegmentLog {
 
+    /** Shared by all logs, because a Raft snapshot replaces a log with one that compaction has left differently. */
+    private static final AtomicLong CONTENT_VERSIONS = new AtomicLong();
+
     private final LogStorage storage;
     private final Path directory;
     private final int segmentBytes;
@@ -43,6 +48,15 @@ public final class SegmentLog {
     private final LogTier tier = new LogTier(this);
     private final ColdReads cold;
     private final LogDamage damage;
+    private final CleanPoint cleanPoint;
+
+    /** Numbers the temporary files, because compaction, encryption and a repair may rewrite one segment at once. */
+    private final AtomicLong temporaryFiles = new AtomicLong();
+
+    private volatile long contentVersion = CONTENT_VERSIONS.incrementAndGet();
+
+    /** Whether a replacement's rename may not be durable yet. */
+    private volatile boolean hasUnforcedReplacement;
 
     /** The first readable offset. Invariant: start <= end. */
     private volatile long start;
@@ -91,6 +105,7 @@ public final class SegmentLog {
         this.segments = new SegmentList(recovery.open());
         this.cold = new ColdReads(storage, segments, tier);
         this.damage = new LogDamage(this, segments, cold);
+        this.cleanPoint = new CleanPoint(this, directory, recovery.cleanPoint());
         this.start = state.start();
         this.end = state.end();
         this.appended = state.end();
@@ -116,12 +131,14 @@ public final class SegmentLog {
      * Truncates all data that neither the checkpoint nor the journal covers. Call this after the journal replay.
      *
      * @return the number of bytes removed
-     * @throws CorruptFileException if the oldest untiered segment is missing, and its base offset is unknown
+     * @throws CorruptFileException if the oldest untiered segment is missing, and its base offset is unknown, or if the
+     *     checkpoint is older than a cleaned segment
      */
     public long completeRecovery() throws IOException {
         if (recovery == null) {
             return 0;
         }
+        recovery.requireCurrentCheckpoint();
         LogSegment oldest = segments.all()[0];
         long untiered = tier.end();
         if (oldest.baseOffset() > untiered) {
@@ -444,8 +461,11 @@ public final class SegmentLog {
      * @param bytesBefore the position of the invalid data within the slice
      */
     public CorruptFileException damaged(LogSlice slice, int bytesBefore, String finding) {
-        return new CorruptFileException(
-                LogSegment.logFile(directory, slice.segmentBase()), (long) slice.position() + bytesBefore, finding);
+        LogSegment segment = segments.segmentFor(slice.segmentBase());
+        Path file = segment.version().isCleaned() && segment.baseOffset() == slice.segmentBase()
+                ? segment.file()
+                : LogSegment.logFile(directory, slice.segmentBase());
+        return new CorruptFileException(file, (long) slice.position() + bytesBefore, finding);
     }
 
     /**
@@ -483,6 +503,47 @@ public final class SegmentLog {
                 if (endOf(all[i]) > start && timeAfter(all[i]) >= timeMillis) {
                     throw e instanceof NoSuchFileException ? notFound(all[i], all[i].baseOffset()) : e;
                 }
+            }
+        }
+        return limit;
+    }
+
+    /**
+     * Returns the first offset from {@code fromOffset} on whose batch may have a record with a timestamp of at least
+     * {@code timeMillis}, or the end offset if there is none. A batch states only an upper bound of its timestamps, so
+     * the caller must check its records, and search on if none matches.
+     *
+     * @throws SegmentNotCachedException if a segment that may have such a batch must be downloaded first
+     */
+    public long offsetAtCreateTime(long timeMillis, long fromOffset) throws IOException {
+        long limit = end;
+        long offset = fromOffset;
+        while ((offset = tier.skipGap(Math.max(offset, start))) < limit) {
+            LogSegment segment = segments.segmentFor(offset);
+            Optional<TieredSegment> tiered = tier.find(offset).filter(row -> !row.isSkipped());
+            long segmentEnd = tiered.map(TieredSegment::endOffset).orElse(endOf(segment));
+            long found;
+            if (tiered.isPresent() && tiered.get().latestTimeMillis() < timeMillis) {
+                found = -1;
+            } else if (tiered.isPresent() && !hasWholeCopy(tiered.get())) {
+                found = cold.offsetAtCreateTime(tiered.get(), timeMillis, offset);
+            } else {
+                try {
+                    found = segment.offsetAtCreateTime(timeMillis, offset, segmentEnd);
+                } catch (IOException e) {
+                    if (segments.isPresent(segment) && offset >= start) {
+                        damage.report(segment, e);
+                        throw e instanceof NoSuchFileException ? notFound(segment, offset) : e;
+                    }
+                    continue;
+                }
+            }
+            if (found >= 0) {
+                return Math.min(found, limit);
+            }
+            // The end of a replaced segment is unreliable, because it is taken from the segments that follow it now.
+            if (segments.isPresent(segment)) {
+                offset = Math.max(offset + 1, segmentEnd);
             }
         }
         return limit;
@@ -590,8 +651,9 @@ public final class SegmentLog {
         checkpointed = state;
     }
 
-    /** Deletes the segments that had expired or had been evicted at the last checkpoint. */
+    /** Deletes the segments that have been replaced, and those that had expired or were evicted at the last checkpoint. */
     public void deleteObsolete() throws IOException {
+        forceReplacements();
         segments.deleteObsolete(checkpointed, tier);
     }
 
@@ -614,7 +676,16 @@ public final class SegmentLog {
 
     /** Returns the path of a file that has the segment's name and the given suffix. */
     Path fileBeside(LogSegment segment, String suffix) {
-        return LogSegment.fileOf(directory, segment.baseOffset(), suffix);
+        return segment.version().fileIn(directory, suffix);
+    }
+
+    /** Returns a path beside a segment that no other caller gets. */
+    Path temporaryFile(LogSegment segment, String suffix) {
+        return fileBeside(segment, "." + temporaryFiles.incrementAndGet() + suffix);
+    }
+
+    boolean unlessDeleted(Action change) throws IOException {
+        return segments.unlessDeleted(change);
     }
 
     Disk disk() {
@@ -622,18 +693,81 @@ public final class SegmentLog {
     }
 
     /**
-     * Replaces a segment's file with a file that holds the same offsets. Does nothing if the segment has been deleted.
+     * Replaces adjacent segments with a file that holds the same offsets. Returns false if one of them is gone.
      *
      * @param file the new file, which must already be fsynced
      */
-    void replace(LogSegment segment, Path file, int size) throws IOException {
-        if (!segments.isPresent(segment)) {
-            return;
+    boolean tryReplace(List<LogSegment> inputs, Path file, SegmentVersion version, int size) throws IOException {
+        if (!inputs.stream().allMatch(segments::isCurrent)) {
+            return false;
         }
-        segment.beginReplacement();
-        if (segments.replace(segment, file, size)) {
+        if (!version.isCleaned()) {
+            inputs.get(0).beginReplacement();
+        }
+        LogSegment output = LogSegment.sealed(storage.files(), directory, version, size);
+        if (!segments.tryReplace(inputs, file, output, () -> hasUnforcedReplacement = true)) {
+            return false;
+        }
+        if (version.isCleaned()) {
+            tail.removeBefore(version.endOffset());
+            contentVersion = CONTENT_VERSIONS.incrementAndGet();
+        }
+        forceReplacements();
+        if (version.isCleaned()) {
+            // If the file goes missing, the name of its index shows which version a repair needs.
+            output.buildIndexes();
+        }
+        return true;
+    }
+
+    /** Makes the last replacement durable. Until then, its inputs are needed, and no later tombstone may be removed. */
+    void forceReplacements() throws IOException {
+        if (hasUnforcedReplacement) {
             storage.disk().forceDirectory(directory);
+            hasUnforcedReplacement = false;
         }
+    }
+
+    /** Returns the offset below which each key occurs once in this replica's files, or 0 if that is unknown. */
+    public long cleanPoint() {
+        return cleanPoint.offset();
+    }
+
+    void lowerCleanPoint(long offset) throws IOException {
+        cleanPoint.lowerTo(offset);
+    }
+
+    /** Returns a number that changes just after records have been removed, which outdates cached copies of them. */
+    public long contentVersion() {
+        return contentVersion;
+    }
+
+    /** Returns whether this replica still has every tombstone from an offset on, so that older copies are harmless. */
+    public boolean isNeverCleanedFrom(long offset) {
+        return cleanPoint() <= offset
+                && Stream.of(segments.all()).allMatch(each -> each.version().endOffset() <= offset);
+    }
+
+    public long activeBaseOffset() {
+        return segments.active().baseOffset();
+    }
+
+    /** Returns the segments with retained offsets that were complete at the last checkpoint, oldest first. */
+    public List<ClosedSegment> closedSegments() {
+        LogSegment[] all = segments.all();
+        List<ClosedSegment> closed = new ArrayList<>();
+        for (int i = 0; i + 1 < all.length && isComplete(all[i]); i++) {
+            long base = all[i].baseOffset();
+            long endOffset = tier.endBeforeGap(base, all[i + 1].baseOffset());
+            if (endOffset > start && tier.skipGap(base) == base) {
+                closed.add(new ClosedSegment(this, all[i], endOffset));
+            }
+        }
+        return closed;
+    }
+
+    public CleaningPass beginCleaning() {
+        return cleanPoint.beginPass();
     }
 
     LogSegment segmentFor(long offset) {

@@ -15,9 +15,17 @@ import java.util.zip.CRC32C;
  * @param endOffset the offset after the last record
  * @param crc the CRC-32C of all bytes in the range
  * @param maxTimeMillis the latest append time
+ * @param latestTimeMillis an upper bound of the records' timestamps
  */
 public record SegmentRange(
-        int position, int bytes, long firstOffset, long endOffset, int crc, long maxTimeMillis, boolean isEncrypted) {
+        int position,
+        int bytes,
+        long firstOffset,
+        long endOffset,
+        int crc,
+        long maxTimeMillis,
+        long latestTimeMillis,
+        boolean isEncrypted) {
 
     /**
      * Verifies the batches between two positions of an open segment file.
@@ -28,6 +36,7 @@ public record SegmentRange(
         CRC32C crc = new CRC32C();
         long next = firstOffset;
         long maxTimeMillis = 0;
+        long latestTimeMillis = 0;
         boolean isEncrypted = false;
         for (BatchScanner scanner = new BatchScanner(path, file, from, to); scanner.hasBatch(); scanner.advance()) {
             RecordBatch batch = RecordBatch.wrap(scanner.batch());
@@ -39,9 +48,11 @@ public record SegmentRange(
             }
             next = batch.nextOffset();
             maxTimeMillis = Math.max(maxTimeMillis, batch.appendTimeMillis());
+            latestTimeMillis = Math.max(latestTimeMillis, batch.latestTimeMillis());
             isEncrypted = batch.isEncrypted();
             crc.update(scanner.batch());
         }
-        return new SegmentRange(from, to - from, firstOffset, next, (int) crc.getValue(), maxTimeMillis, isEncrypted);
+        return new SegmentRange(
+                from, to - from, firstOffset, next, (int) crc.getValue(), maxTimeMillis, latestTimeMillis, isEncrypted);
     }
 }

@@ -9,84 +9,85 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
- * Rewrites a complete segment in small steps, for example to encrypt its batches, and then replaces the old file.
+ * Writes a file that replaces one or more adjacent, complete segments. They stay readable throughout.
  *
  * <h2>Durability</h2>
- * The segment's path always refers to a complete, fsynced file, either the old or the new. The indexes are deleted
- * before the rename, because they match only the old file.
+ * The file is fsynced and read back under a temporary name, and a rename commits the replacement. An original segment
+ * that keeps its records also keeps its name. Any other result gets a new {@link SegmentVersion}, which supersedes the
+ * inputs until they are deleted.
  *
- * <p>Must be used by a single thread, which must not be interrupted. The segment stays readable throughout.
+ * <p>Must be used by a single thread, which must not be interrupted.
  */
 public final class SegmentRewrite implements Closeable {
 
     private static final String SUFFIX = ".rewritten";
 
+    /** Collects small batches, so that each does not cost a system call. */
+    private static final int BUFFER_BYTES = 64 << 10;
+
     private final SegmentLog log;
-    private final LogSegment segment;
-    private final UnaryOperator<RecordBatch> transform;
+    private final List<LogSegment> inputs;
+
+    /** Empty if the records stay the same. */
+    private final Optional<Cleaning> cleaning;
+
     private final Disk disk;
     private final Path path;
-    private final DiskFile file;
-    private final LogCursor cursor;
-    private int size;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    private DiskFile file;
+    private int written;
+    private long nextOffset;
 
-    private SegmentRewrite(SegmentLog log, LogSegment segment, UnaryOperator<RecordBatch> transform)
-            throws IOException {
+    /** Null until the file has been verified. */
+    private SegmentVersion version;
+
+    /** Runs just before the replacement, and can refuse it. */
+    @FunctionalInterface
+    interface Precondition {
+        boolean tryEstablish() throws IOException;
+    }
+
+    private record Cleaning(long endOffset, boolean isEncrypted, Precondition precondition) {}
+
+    private SegmentRewrite(SegmentLog log, List<LogSegment> inputs, Optional<Cleaning> cleaning) {
         this.log = log;
-        this.segment = segment;
-        this.transform = transform;
+        this.inputs = inputs;
+        this.cleaning = cleaning;
         this.disk = log.disk();
-        this.path = log.fileBeside(segment, SUFFIX);
-        disk.delete(path);
-        // A rewrite that fills the disk would stall the journal, again with every retry.
-        if (disk.usableBytes(path.getParent()) < 2L * segment.size()) {
-            throw new IOException("rewriting %s needs %d free bytes; free some disk space"
-                    .formatted(segment.file(), 2L * segment.size()));
-        }
-        this.file = disk.create(path);
-        this.cursor = new LogCursor(segment.baseOffset());
+        this.path = log.temporaryFile(inputs.get(0), SUFFIX);
+        this.nextOffset = inputs.get(0).baseOffset();
     }
 
-    /** Returns the total size of a log's unencrypted segments. */
-    public static long plainBytes(SegmentLog log) {
-        long bytes = 0;
-        for (LogSegment segment : log.segments()) {
-            bytes += isPlain(log, segment) ? segment.size() : 0;
-        }
-        return bytes;
+    static SegmentRewrite withSameRecords(SegmentLog log, LogSegment segment) throws IOException {
+        return new SegmentRewrite(log, List.of(segment), Optional.empty()).create();
     }
 
-    /** An unreadable segment counts as unencrypted, because that cannot be ruled out. */
-    private static boolean isPlain(SegmentLog log, LogSegment segment) {
-        try {
-            return segment.size() > 0 && !segment.isErased() && !segment.isEncrypted();
-        } catch (IOException e) {
-            log.damage().report(segment, e);
-            return true;
-        }
-    }
-
-    /**
-     * Starts rewriting the log's oldest unencrypted segment that awaits no repair.
-     *
-     * @param transform transforms each batch; must preserve its offsets, record count and append time
-     * @return the rewrite, or empty if there is nothing to rewrite. Only segments that were already complete at the
-     *     last checkpoint are considered.
-     */
-    public static Optional<SegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> transform)
+    static SegmentRewrite cleaned(
+            SegmentLog log, List<LogSegment> inputs, long endOffset, boolean isEncrypted, Precondition precondition)
             throws IOException {
-        for (LogSegment segment : log.segments()) {
-            if (log.isComplete(segment)
-                    && isPlain(log, segment)
-                    && !log.damage().awaitsRepair(segment.baseOffset())) {
-                return Optional.of(new SegmentRewrite(log, segment, transform));
-            }
+        return new SegmentRewrite(log, inputs, Optional.of(new Cleaning(endOffset, isEncrypted, precondition)))
+                .create();
+    }
+
+    private SegmentRewrite create() throws IOException {
+        // A rewrite that fills the disk would stall the journal, again with every retry.
+        long needed = 2 * inputs.stream().mapToLong(LogSegment::size).sum();
+        if (disk.usableBytes(path.getParent()) < needed) {
+            throw new IOException("rewriting %s needs %d free bytes; free some disk space"
+                    .formatted(inputs.get(0).file(), needed));
         }
-        return Optional.empty();
+        // A new file would make the deletion of the log's directory fail.
+        log.change(inputs.get(0), () -> {
+            disk.delete(path);
+            file = disk.create(path);
+        });
+        return this;
     }
 
     /** Returns whether a file is the temporary file of an interrupted rewrite. */
@@ -94,52 +95,63 @@ public final class SegmentRewrite implements Closeable {
         return NumberedFile.hasSuffix(file, SUFFIX);
     }
 
-    /** Returns the size of the original segment. */
-    public long bytes() {
-        return segment.size();
+    public SegmentLog log() {
+        return log;
     }
 
-    /**
-     * Rewrites about {@code bytesMax} more bytes.
-     *
-     * @return true if the rewrite has finished, so that {@link #replaceOriginal} may be called
-     * @throws CorruptFileException if the original segment is corrupt; that segment is left unchanged
-     */
-    public boolean advance(int bytesMax) throws IOException {
-        LogSlice slice;
-        try {
-            slice = segment.read(cursor, bytesMax, ByteBuffer::allocate);
-        } catch (IOException e) {
-            log.damage().report(segment, e);
-            throw e;
+    /** Appends a stamped batch, which must begin where the previous one ends. */
+    public void append(RecordBatch batch) throws IOException {
+        if (batch.baseOffset() != nextOffset) {
+            throw new IllegalStateException("offset %d was lost in the rewrite".formatted(nextOffset));
         }
-        if (slice.isEmpty()) {
-            file.force();
-            verify();
-            return true;
+        if (cleaning.isPresent() && cleaning.get().isEncrypted != batch.isEncrypted()) {
+            throw new IllegalStateException("the encryption of offset %d was changed".formatted(nextOffset));
         }
-        for (RecordBatch batch : slice.batches()) {
-            RecordBatch written = transform.apply(batch);
-            if (written.baseOffset() != batch.baseOffset() || written.nextOffset() != batch.nextOffset()) {
-                throw new IllegalStateException("offset %d was lost in the rewrite".formatted(batch.baseOffset()));
-            }
-            file.writeFully(written.bytes(), size);
-            size = Math.addExact(size, written.sizeInBytes());
+        if (batch.sizeInBytes() > buffer.remaining()) {
+            drain();
         }
-        cursor.moveTo(slice.nextOffset(), slice, slice.sizeInBytes());
-        return false;
+        if (batch.sizeInBytes() > buffer.remaining()) {
+            write(batch.bytes());
+        } else {
+            buffer.put(batch.bytes());
+        }
+        nextOffset = batch.nextOffset();
     }
 
-    /** Replaces the segment's file, unless the segment has been deleted. The rewrite must have finished. */
-    public void replaceOriginal() throws IOException {
-        log.replace(segment, path, size);
+    private void drain() throws IOException {
+        write(buffer.flip());
+        buffer.clear();
     }
 
-    /** Reads back and verifies the new file, because it is about to become the only copy. */
-    private void verify() throws IOException {
-        long next = segment.baseOffset();
-        BatchScanner scanner = new BatchScanner(path, file, 0, size);
-        for (; scanner.hasBatch(); scanner.advance()) {
+    private void write(ByteBuffer bytes) throws IOException {
+        int end = Math.addExact(written, bytes.remaining());
+        file.writeFully(bytes, written);
+        written = end;
+    }
+
+    /** Fsyncs the file and verifies it, because it is about to become the only copy. It must cover all inputs. */
+    public void finish() throws IOException {
+        finishAt(cleaning.orElseThrow().endOffset);
+    }
+
+    void finishAt(long endOffset) throws IOException {
+        drain();
+        file.force();
+        long digest = verify(endOffset);
+        long generation = inputs.stream()
+                .mapToLong(input -> input.version().generation())
+                .max()
+                .orElseThrow();
+        version = overwritesInput()
+                ? inputs.get(0).version()
+                : new SegmentVersion(inputs.get(0).baseOffset(), endOffset, generation + 1, digest);
+    }
+
+    /** Returns the digest of the file. */
+    private long verify(long endOffset) throws IOException {
+        MessageDigest digest = newDigest();
+        long next = inputs.get(0).baseOffset();
+        for (BatchScanner scanner = new BatchScanner(path, file, 0, written); scanner.hasBatch(); scanner.advance()) {
             RecordBatch batch = RecordBatch.wrap(scanner.batch());
             if (batch.damage().isPresent() || batch.baseOffset() != next) {
                 throw new CorruptFileException(
@@ -147,15 +159,44 @@ public final class SegmentRewrite implements Closeable {
                         scanner.position(),
                         "batch of offset %d expected in the rewritten segment".formatted(next));
             }
+            digest.update(batch.bytes().limit(RecordBatch.HEADER_BYTES));
             next = batch.nextOffset();
         }
-        if (next != cursor.nextOffset()) {
+        if (next != endOffset) {
             throw new CorruptFileException(
-                    path, size, "written up to offset %d instead of %d".formatted(next, cursor.nextOffset()));
+                    path, written, "written up to offset %d instead of %d".formatted(next, endOffset));
+        }
+        return ByteBuffer.wrap(digest.digest()).getLong();
+    }
+
+    private static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
         }
     }
 
-    /** Closes the new file, and deletes it if the rewrite did not finish. */
+    /** Returns whether the new file takes the name of the old one, which a snapshot may then no longer read. */
+    public boolean overwritesInput() {
+        return cleaning.isEmpty() && !inputs.get(0).version().isCleaned();
+    }
+
+    /**
+     * Puts the finished file in the place of the inputs. {@link SegmentLog#deleteObsolete} deletes their files. The
+     * broker calls this only through the checkpointer, which knows the open snapshots.
+     *
+     * @return false if an input has been deleted or replaced, or the cleaning pass is outdated
+     */
+    public boolean tryReplace() throws IOException {
+        if (version == null) {
+            throw new IllegalStateException(path + " is not finished");
+        }
+        return (cleaning.isEmpty() || cleaning.get().precondition.tryEstablish())
+                && log.tryReplace(inputs, path, version, written);
+    }
+
+    /** Closes the new file, and deletes it unless it has replaced the inputs. */
     @Override
     public void close() throws IOException {
         file.close();

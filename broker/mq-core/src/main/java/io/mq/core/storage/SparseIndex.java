@@ -63,7 +63,7 @@ final class SparseIndex {
         this.valueLimitAtOpen = valueLimitAtOpen;
     }
 
-    /** Adds an entry. The key must be greater than all earlier keys. */
+    /** Adds an entry. The key must not be less than any earlier key. */
     synchronized void add(long key, long value) {
         if (pending == null) {
             pending = new long[8];

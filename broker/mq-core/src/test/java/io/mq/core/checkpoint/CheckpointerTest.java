@@ -25,7 +25,7 @@ import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
-import io.mq.core.storage.SegmentRewrite;
+import io.mq.core.storage.PlainSegmentRewrite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -485,16 +485,17 @@ class CheckpointerTest {
     void rewriteDoesNotReplaceAFileOfASnapshotThatWasOpenedMeanwhile() throws IOException {
         publish(100);
         fixture.data().checkpoint();
-        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(fixture.log(topic.partition(0)), batch -> batch)
+        try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(
+                        fixture.log(topic.partition(0)), batch -> batch)
                 .orElseThrow()) {
             assertThat(rewrite.advance(1 << 20)).isFalse();
             assertThat(rewrite.advance(1 << 20)).isTrue();
             OutgoingSnapshot snapshot = checkpointer().openSnapshot();
-            checkpointer().replaceUnlessInSnapshot(rewrite);
+            checkpointer().tryReplace(rewrite.output());
             assertThat(disk.files()).anyMatch(file -> file.toString().endsWith(".rewritten"));
 
             snapshot.close();
-            checkpointer().replaceUnlessInSnapshot(rewrite);
+            checkpointer().tryReplace(rewrite.output());
             assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(".rewritten"));
         }
     }

@@ -36,8 +36,8 @@ import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.LogTier;
+import io.mq.core.storage.PlainSegmentRewrite;
 import io.mq.core.storage.Scrubber;
-import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -481,15 +481,16 @@ class RaftSnapshotTest {
     }
 
     private void rewriteOldestPlain(Node node, UnaryOperator<RecordBatch> change) throws IOException {
-        try (SegmentRewrite rewrite = SegmentRewrite.ofOldestPlain(node.fixture.log(topic.partition(0)), batch -> {
-                    RecordBatch changed = change.apply(batch);
-                    changed.stamp(batch.baseOffset(), batch.leaderEpoch());
-                    return changed;
-                })
+        try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(
+                        node.fixture.log(topic.partition(0)), batch -> {
+                            RecordBatch changed = change.apply(batch);
+                            changed.stamp(batch.baseOffset(), batch.leaderEpoch());
+                            return changed;
+                        })
                 .orElseThrow()) {
             assertThat(rewrite.advance(SEGMENT_BYTES)).isFalse();
             assertThat(rewrite.advance(SEGMENT_BYTES)).isTrue();
-            rewrite.replaceOriginal();
+            rewrite.output().tryReplace();
         }
     }
 
@@ -607,7 +608,7 @@ class RaftSnapshotTest {
         commit(new AdvanceLogStartCommand(topic.partition(0), 90));
         eraseAndAbandon();
         assertThat(scrubReceiver()).isEmpty();
-        assertThat(SegmentRewrite.plainBytes(receiver.fixture.log(topic.partition(0))))
+        assertThat(PlainSegmentRewrite.plainBytes(receiver.fixture.log(topic.partition(0))))
                 .isZero();
 
         receiver.fixture.close();

@@ -169,8 +169,8 @@ class DamagedSegmentTest {
     @Test
     void rewriteSkipsADamagedSegment() throws IOException {
         disk.delete(files.get(0));
-        try (SegmentRewrite rewrite =
-                SegmentRewrite.ofOldestPlain(log, batch -> batch).orElseThrow()) {
+        try (PlainSegmentRewrite rewrite =
+                PlainSegmentRewrite.ofOldestPlain(log, batch -> batch).orElseThrow()) {
             assertThat(rewrite.advance(1)).isFalse();
         }
         assertThat(log.damage().awaitsRepair(0)).isTrue();

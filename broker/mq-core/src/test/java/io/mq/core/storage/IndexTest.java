@@ -50,7 +50,7 @@ class IndexTest {
         assertEverythingIsFound(fixture, "an undamaged log");
         indexes = fixture.files("index");
         assertThat(fixture.files(".log")).hasSize(3);
-        assertThat(indexes).hasSize(6);
+        assertThat(indexes).hasSize(8);
         assertThat(indexes.subList(0, 4))
                 .allSatisfy(file -> assertThat(disk.size(file)).isEqualTo(4 * 24));
     }

@@ -45,12 +45,12 @@ class SegmentRewriteTest {
     }
 
     private static void rewriteOldest(SegmentLog log) throws IOException {
-        try (SegmentRewrite rewrite =
-                SegmentRewrite.ofOldestPlain(log, SegmentRewriteTest::longer).orElseThrow()) {
+        try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(log, SegmentRewriteTest::longer)
+                .orElseThrow()) {
             while (!rewrite.advance(300)) {
                 assertThat(rewrite.bytes()).isPositive();
             }
-            rewrite.replaceOriginal();
+            rewrite.output().tryReplace();
         }
     }
 
@@ -178,14 +178,15 @@ class SegmentRewriteTest {
 
     @Test
     void rewriteDoesNotRestoreASegmentDeletedByRetention() throws Exception {
-        Optional<SegmentRewrite> begun = SegmentRewrite.ofOldestPlain(fixture.log(), SegmentRewriteTest::longer);
-        try (SegmentRewrite rewrite = begun.orElseThrow()) {
+        Optional<PlainSegmentRewrite> begun =
+                PlainSegmentRewrite.ofOldestPlain(fixture.log(), SegmentRewriteTest::longer);
+        try (PlainSegmentRewrite rewrite = begun.orElseThrow()) {
             assertThat(rewrite.advance(10_000)).isFalse();
             fixture.log().advanceStart(30);
             fixture.log().checkpointed(fixture.forced());
             fixture.log().deleteObsolete();
             assertThat(rewrite.advance(10_000)).isTrue();
-            rewrite.replaceOriginal();
+            rewrite.output().tryReplace();
         } catch (NoSuchFileException e) {
             // Also acceptable: the rewrite fails because the segment's file has been deleted.
         }
@@ -196,7 +197,7 @@ class SegmentRewriteTest {
     @Test
     void segmentsAreNotRewrittenBeforeTheyAreCheckpointed() throws IOException {
         LogFixture unknown = LogFixture.create().append(RECORDS);
-        assertThat(SegmentRewrite.ofOldestPlain(unknown.log(), SegmentRewriteTest::longer))
+        assertThat(PlainSegmentRewrite.ofOldestPlain(unknown.log(), SegmentRewriteTest::longer))
                 .isEmpty();
     }
 }

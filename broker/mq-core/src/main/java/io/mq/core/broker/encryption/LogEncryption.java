@@ -37,7 +37,7 @@ public record LogEncryption(Keyring keyring, TopicKeys keys, PartitionId log) im
         }
         RecordBatch encrypted =
                 EncryptedBatch.encrypt(batch, log.topicId(), log.partition(), key.id(), keyring.cipher(key));
-        encrypted.stamp(batch.baseOffset(), batch.leaderEpoch());
+        encrypted.stamp(batch.baseOffset());
         if (decrypt(encrypted, key)
                 .filter(plain -> plain.bytes().equals(batch.bytes()))
                 .isEmpty()) {

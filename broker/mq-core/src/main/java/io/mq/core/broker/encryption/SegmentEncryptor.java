@@ -6,8 +6,9 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
+import io.mq.core.storage.PlainSegmentRewrite;
+import io.mq.core.storage.SegmentGoneException;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.util.List;
@@ -65,10 +66,10 @@ final class SegmentEncryptor {
                 if (log.isEmpty()) {
                     continue;
                 }
-                long bytes = SegmentRewrite.plainBytes(log.get());
+                long bytes = PlainSegmentRewrite.plainBytes(log.get());
                 if (bytes > 0 && budget > 0 && isAllowed && !isStopping.getAsBoolean()) {
                     budget -= tryEncrypt(shard, partition, log.get(), isStopping);
-                    bytes = SegmentRewrite.plainBytes(log.get());
+                    bytes = PlainSegmentRewrite.plainBytes(log.get());
                 }
                 plain += bytes;
             }
@@ -102,20 +103,23 @@ final class SegmentEncryptor {
             return 0;
         }
         LogEncryption encryption = new LogEncryption(keyring, shard.state().keys(), partition);
-        Optional<SegmentRewrite> begun =
-                SegmentRewrite.ofOldestPlain(log, batch -> encryption.encrypt(batch, key.get()));
+        Optional<PlainSegmentRewrite> begun =
+                PlainSegmentRewrite.ofOldestPlain(log, batch -> encryption.encrypt(batch, key.get()));
         if (begun.isEmpty()) {
             return 0;
         }
-        try (SegmentRewrite rewrite = begun.get()) {
+        try (PlainSegmentRewrite rewrite = begun.get()) {
             // Finish the whole segment even if that exceeds the byte budget, because a partial rewrite is discarded.
             while (!isStopping.getAsBoolean()) {
                 if (rewrite.advance(STEP_BYTES)) {
-                    shard.data().checkpointer().replaceUnlessInSnapshot(rewrite);
+                    shard.data().checkpointer().tryReplace(rewrite.output());
                     break;
                 }
             }
             return rewrite.bytes();
+        } catch (SegmentGoneException e) {
+            // Compaction has replaced the segment. The next run encrypts its successor.
+            return 0;
         }
     }
 }

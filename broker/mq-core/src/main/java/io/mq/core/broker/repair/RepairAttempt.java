@@ -86,8 +86,9 @@ final class RepairAttempt {
     }
 
     private void use(SegmentCopy copy) {
-        boolean isSameSegment = copy.baseOffset() == damaged.baseOffset();
-        if (!isSameSegment && !damaged.maySplitAt(copy.baseOffset())) {
+        // Any other version has its batches elsewhere, and may have a value whose tombstone this log no longer has.
+        boolean isSameSegment = copy.version().equals(damaged.version());
+        if (!isSameSegment && (copy.version().isCleaned() || !damaged.maySplitAt(copy.baseOffset()))) {
             return;
         }
         List<DamagedRange> before = damaged.ranges();

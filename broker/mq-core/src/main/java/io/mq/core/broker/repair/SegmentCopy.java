@@ -2,6 +2,7 @@ package io.mq.core.broker.repair;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -12,7 +13,16 @@ import java.util.List;
  * @param place where the copy is, such as "node 'n2'"
  * @param content opens the copy; this and reading may block for a long time
  */
-public record SegmentCopy(String place, long baseOffset, ObjectStore.Content content) {
+public record SegmentCopy(String place, SegmentVersion version, ObjectStore.Content content) {
+
+    /** Creates a copy of an original segment. */
+    public SegmentCopy(String place, long baseOffset, ObjectStore.Content content) {
+        this(place, SegmentVersion.original(baseOffset), content);
+    }
+
+    public long baseOffset() {
+        return version.baseOffset();
+    }
 
     /** Opens the copy to find out whether the place has any of it. */
     public boolean isEmpty() throws IOException {

@@ -5,7 +5,6 @@ import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.file.BulkInput;
-import io.mq.core.file.NumberedFile;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
@@ -81,7 +80,7 @@ final class StoredCopies {
     SegmentCopy of(SnapshotId id, Manifest.Segment segment) {
         return new SegmentCopy(
                 "snapshot " + id,
-                NumberedFile.numberOf(Path.of(segment.path())),
+                segment.version(),
                 () -> new Parts(id.history(), segment.parts().iterator()));
     }
 

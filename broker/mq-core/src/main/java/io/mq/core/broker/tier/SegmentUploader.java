@@ -217,7 +217,8 @@ final class SegmentUploader {
                 RecordBatch.wrap(header.flip()).appendTimeMillis(),
                 range.maxTimeMillis(),
                 range.isEncrypted(),
-                range.crc());
+                range.crc(),
+                range.latestTimeMillis());
     }
 
     /** Waits for an upload and records it. Returns false if the log's later segments must wait for the next run. */
