@@ -56,11 +56,11 @@ public record TopicDefaults(TopicConfig values, Set<String> configured) {
         return config.withOptional(setting, setting.defaultValue());
     }
 
-    TopicConfig effective(TopicConfig own) {
+    public TopicConfig effective(TopicConfig own) {
         return values.with(applicable(own));
     }
 
-    Map<String, Source> sources(TopicConfig own) {
+    public Map<String, Source> sources(TopicConfig own) {
         TopicConfig applicable = applicable(own);
         Map<String, Source> sources = new LinkedHashMap<>();
         for (TopicSetting<?> setting : TopicSetting.all()) {
