@@ -51,7 +51,8 @@ class IndexTest {
         indexes = fixture.files("index");
         assertThat(fixture.files(".log")).hasSize(3);
         assertThat(indexes).hasSize(8);
-        assertThat(indexes.subList(0, 4))
+        assertThat(indexes.subList(0, 6))
+                .filteredOn(file -> !file.toString().endsWith(".createindex"))
                 .allSatisfy(file -> assertThat(disk.size(file)).isEqualTo(4 * 24));
     }
 
