@@ -13,8 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills, pauses and disconnects nodes of a cluster under load, and checks that no data is lost.
@@ -27,29 +28,35 @@ class ChaosClusterIT {
     private static final int SHARDS = 1;
     private static final long SEED = Long.getLong("mq.system.seed", 1);
 
-    @Test
-    void faultsCauseNoLossReorderingOrReplicaDivergence(@TempDir Path directory) throws Exception {
+    /** Kafka's clients get several shards, because they route to each shard's leader themselves. */
+    private static final int KAFKA_SHARDS = 2;
+
+    private static final String KAFKA = "kafka";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grpc", KAFKA})
+    void faultsCauseNoLossReorderingOrReplicaDivergence(String clients, @TempDir Path directory) throws Exception {
         if (NamespaceNetwork.isPossible()) {
-            assertThat(IsolatedJvm.run(ChaosClusterIT.class, List.of(directory.toString())))
+            assertThat(IsolatedJvm.run(ChaosClusterIT.class, List.of(clients, directory.toString())))
                     .as("exit status; the test's output has the findings")
                     .isZero();
         } else {
-            run(directory, new LoopbackNetwork());
+            run(clients, directory, new LoopbackNetwork());
         }
     }
 
     public static void main(String[] args) throws Exception {
-        run(Path.of(args[0]), NamespaceNetwork.open(NODES));
+        run(args[0], Path.of(args[1]), NamespaceNetwork.open(NODES));
     }
 
-    private static void run(Path directory, Network network) throws Exception {
+    private static void run(String clients, Path directory, Network network) throws Exception {
         List<FaultKind> faults = Stream.of(FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.CUT)
                 .filter(kind -> kind.isPossible(network))
                 .toList();
-        ClusterReport report = new ClusterRun(
-                        directory, NODES, SHARDS, network, faults.size(), faults, SEED, System.out)
-                .paced()
-                .run();
+        boolean isKafka = clients.equals(KAFKA);
+        ClusterRun run = new ClusterRun(
+                directory, NODES, isKafka ? KAFKA_SHARDS : SHARDS, network, faults.size(), faults, SEED, System.out);
+        ClusterReport report = (isKafka ? run.withKafkaClients() : run.paced()).run();
 
         assertThat(report.stuck()).as("stuck, seed %d", SEED).isEmpty();
         assertThat(report.outages()).as("outages, seed %d", SEED).isEmpty();

@@ -62,6 +62,10 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
         return options;
     }
 
+    public static String kafkaAddress() {
+        return options.kafkaAddress();
+    }
+
     public static int httpPort() {
         return httpPort;
     }
@@ -86,6 +90,7 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
                         "--addr", "127.0.0.1:" + Ports.free(),
                         "--http-addr", "127.0.0.1:" + httpPort,
                         "--config", "mq.properties")
+                .withKafka()
                 .launchedBy(List.of("env", "LC_ALL=C.UTF-8", "PLACE=" + directory, "MQ_DATA_DIR="))
                 .with("mq.limits.message-bytes-max", Integer.toString(MESSAGE_BYTES_MAX));
     }

@@ -96,7 +96,7 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "KIND",
             defaultValue = "log",
             description =
-                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. transactions: clients that move messages through five topics in local and XA transactions; each message must reach each topic exactly once. Default: log.")
+                    "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. transactions: clients that move messages through five topics in local and XA transactions; each message must reach each topic exactly once. kafka: Kafka's idempotent producers and rebalancing groups of both protocols, also on a compacted topic; no record may be stored twice, and no deleted key may come back. Default: log.")
     private String consumers;
 
     @Option(
@@ -291,14 +291,17 @@ public final class ChaosCommand implements Callable<Integer> {
         if (released != null && isSecured) {
             throw bad("--secure supports only this version, so it cannot be combined with --upgrade-from");
         }
-        if (!hasQueueWorkers() && !hasTransactions() && !consumers.equals("log")) {
-            throw bad("--consumers=%s: unknown kind; use log, queue or transactions".formatted(consumers));
+        if (!hasQueueWorkers() && !hasTransactions() && !hasKafkaClients() && !consumers.equals("log")) {
+            throw bad("--consumers=%s: unknown kind; use log, queue, transactions or kafka".formatted(consumers));
         }
         if (!consumers.equals("log") && groups > 0) {
             throw bad("--groups requires log groups, so it cannot be combined with --consumers " + consumers);
         }
         if (hasQueueWorkers() && released != null) {
             throw bad("--upgrade-from cannot be combined with --consumers queue; use log or transactions");
+        }
+        if (hasKafkaClients() && (released != null || isSecured || isTiered)) {
+            throw bad("--consumers kafka cannot be combined with --upgrade-from, --secure or --tiered");
         }
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
@@ -307,6 +310,10 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private boolean hasTransactions() {
         return consumers.equals("transactions");
+    }
+
+    private boolean hasKafkaClients() {
+        return consumers.equals("kafka");
     }
 
     private boolean hasQueueWorkers() {
@@ -384,6 +391,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 run.withQueueWorkers();
             } else if (hasTransactions()) {
                 run.withTransactions();
+            } else if (hasKafkaClients()) {
+                run.withKafkaClients();
             }
             if (groups > 0) {
                 run.withRebalancingGroups(groups);
@@ -436,6 +445,8 @@ public final class ChaosCommand implements Callable<Integer> {
                     run.withQueueWorkers();
                 } else if (hasTransactions()) {
                     run.withTransactions();
+                } else if (hasKafkaClients()) {
+                    run.withKafkaClients();
                 }
                 tasks.add((isSecured ? run.secured() : run)::run);
             }

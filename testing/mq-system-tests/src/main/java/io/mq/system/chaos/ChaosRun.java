@@ -1,6 +1,7 @@
 package io.mq.system.chaos;
 
 import io.mq.system.chaos.campaign.Campaign;
+import io.mq.system.chaos.kafka.KafkaWorkload;
 import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.queue.QueueWorkload;
 import io.mq.system.chaos.transaction.TransactionWorkload;
@@ -85,6 +86,13 @@ public final class ChaosRun extends Campaign<ChaosReport> {
         return this;
     }
 
+    /** Produces and consumes with Kafka's clients, also on a compacted topic. */
+    public ChaosRun withKafkaClients() {
+        workload = new KafkaWorkload(seed);
+        options = options.withKafka();
+        return this;
+    }
+
     /** Adds server settings. */
     public ChaosRun with(Map<String, String> settings) {
         options = options.with(settings);
@@ -146,7 +154,8 @@ public final class ChaosRun extends Campaign<ChaosReport> {
             long checked = System.nanoTime();
             workload.create(connection);
             workload.publishFirst(connection);
-            workload.resume(List.of(server.grpcAddress()), login, findings);
+            String address = workload instanceof KafkaWorkload ? options.kafkaAddress() : server.grpcAddress();
+            workload.resume(List.of(address), login, findings);
             recoveryMillis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checked + started - launched));
             List<Thread> clients = startClients(connection);
             workload.awaitWork(findings);

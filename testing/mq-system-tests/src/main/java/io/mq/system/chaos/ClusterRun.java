@@ -5,6 +5,7 @@ import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultGenerator;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.fault.Upgrade;
+import io.mq.system.chaos.kafka.KafkaWorkload;
 import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.progress.FaultGaps;
 import io.mq.system.chaos.progress.ProgressCheck;
@@ -191,6 +192,12 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         return this;
     }
 
+    /** Produces and consumes with Kafka's clients, also on a compacted topic. */
+    public ClusterRun withKafkaClients() {
+        workload = new KafkaWorkload(seed);
+        return this;
+    }
+
     /** Sets additional settings for every node. */
     public ClusterRun with(Map<String, String> more) {
         settings = more;
@@ -280,6 +287,9 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         if (ClassArchive.isWorthIt(rounds) && released.isEmpty()) {
             features.add(Feature.QUICK_STARTS);
         }
+        if (workload instanceof KafkaWorkload) {
+            features.add(Feature.KAFKA);
+        }
         if (isSecured) {
             features.add(Feature.SECURITY);
         }
@@ -359,7 +369,12 @@ public final class ClusterRun extends Campaign<ClusterReport> {
 
     private void startClients(List<String> healthy, FailoverClients clients) {
         List<String> all = addresses(cluster.nodes());
-        workload.resume(all, cluster.login(), findings);
+        workload.resume(
+                workload instanceof KafkaWorkload
+                        ? cluster.nodes().stream().map(Node::kafkaAddress).toList()
+                        : all,
+                cluster.login(),
+                findings);
         int next = 0;
         for (Client client : workload.clients()) {
             boolean isProbe = probes().contains(client);

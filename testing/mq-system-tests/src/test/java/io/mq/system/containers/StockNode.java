@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** A stock server and the settings that make its mq a node of a secured cluster. */
-record StockNode(String name, StockServer server, int grpcPort, int clusterPort) {
+record StockNode(String name, StockServer server, int grpcPort, int kafkaPort, int clusterPort) {
 
     static final String CONTEXT_ROOT = "/tools/queue";
 
@@ -30,7 +30,7 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     static StockNode on(String name, StockServer server) {
-        return new StockNode(name, server, Ports.free(), Ports.freeInARow(2));
+        return new StockNode(name, server, Ports.free(), Ports.free(), Ports.freeInARow(2));
     }
 
     /** Runs {@code mq secure} with the given options, and launches the server without mq. */
@@ -44,6 +44,8 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
                 files.dataDirectory().toString(),
                 "mq.addr",
                 grpcAddress(),
+                "mq.kafka.addr",
+                kafkaAddress(),
                 "mq.context-root",
                 CONTEXT_ROOT,
                 "mq.http-url",
@@ -62,12 +64,16 @@ record StockNode(String name, StockServer server, int grpcPort, int clusterPort)
         return "127.0.0.1:" + grpcPort;
     }
 
+    String kafkaAddress() {
+        return "127.0.0.1:" + kafkaPort;
+    }
+
     private String clusterAddress() {
         return "127.0.0.1:" + clusterPort;
     }
 
     List<Integer> ports() {
-        return List.of(grpcPort, clusterPort, clusterPort + 1);
+        return List.of(grpcPort, kafkaPort, clusterPort, clusterPort + 1);
     }
 
     /** @param path relative to mq's context root */

@@ -37,6 +37,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jboss.arquillian.container.test.api.Deployer;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
@@ -212,6 +219,41 @@ class StockServersIT {
                             .body())
                     .as(reader.name())
                     .contains("by-grpc", "by-rest");
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void kafkaClientsSignInProduceAndConsumeInAGroup(StockNode node) throws Exception {
+        assumeAvailable(node);
+        String topic = "kafka-" + node.name();
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "bootstrap.servers", node.kafkaAddress(),
+                "security.protocol", "SASL_SSL",
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.location",
+                        administrator.authorities().orElseThrow().toString(),
+                "sasl.mechanism", "PLAIN",
+                "compression.type", "snappy",
+                "group.id", topic,
+                "group.protocol", "consumer",
+                "auto.offset.reset", "earliest"));
+        settings.put(
+                "sasl.jaas.config",
+                "%s required username='%s' password='%s';"
+                        .formatted(
+                                PlainLoginModule.class.getName(),
+                                administrator.user().orElseThrow(),
+                                Files.readString(administrator.secret().orElseThrow())
+                                        .strip()));
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            producer.send(new ProducerRecord<>(topic, "by-kafka")).get();
+            consumer.subscribe(List.of(topic));
+
+            assertThat(consumer.poll(Duration.ofMinutes(1)))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("by-kafka");
         }
     }
 

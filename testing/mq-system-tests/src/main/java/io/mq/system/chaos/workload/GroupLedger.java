@@ -40,6 +40,21 @@ public final class GroupLedger {
         sent.sentEnd = Math.max(sent.sentEnd, offset + 1);
     }
 
+    /** Returns the offset after the highest one that was delivered. */
+    public synchronized long sentEnd(int partition) {
+        return partitions.get(partition).sentEnd;
+    }
+
+    /** Returns the highest acknowledged commit. */
+    public synchronized long committed(int partition) {
+        return partitions.get(partition).committedAcknowledged;
+    }
+
+    /** Returns the highest attempted commit. */
+    public synchronized long attempted(int partition) {
+        return partitions.get(partition).committedAttempted;
+    }
+
     /** Returns whether deliveries have reached the given exclusive end offset in every partition. */
     public synchronized boolean isSentUpTo(List<Long> ends) {
         return IntStream.range(0, partitions.size()).allMatch(i -> partitions.get(i).sentEnd >= ends.get(i));
