@@ -33,6 +33,12 @@
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
+      <artifactId>mq-kafka</artifactId>
+      <version>${project.version}</version>
+      <type>ejb</type>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
       <artifactId>mq-web</artifactId>
       <version>${project.version}</version>
       <type>war</type>

@@ -25,6 +25,11 @@
       <artifactId>mq-grpc</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-kafka</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -58,7 +58,7 @@
   <target name="manual" depends="empty">
     <copy todir="${manual}">
       <fileset dir="../.." includes="LICENSE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs/"/>
-      <fileset dir="../.." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/shop.* examples/*/package*.json"
+      <fileset dir="../.." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/connect/* examples/*/shop.* examples/*/package*.json"
                excludes="**/node_modules/"/>
     </copy>
   </target>

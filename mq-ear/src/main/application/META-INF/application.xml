@@ -17,5 +17,8 @@
   <module>
     <ejb>mq-grpc.jar</ejb>
   </module>
+  <module>
+    <ejb>mq-kafka.jar</ejb>
+  </module>
   <library-directory>lib</library-directory>
 </application>

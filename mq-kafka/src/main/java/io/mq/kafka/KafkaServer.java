@@ -16,9 +16,11 @@ import java.util.function.UnaryOperator;
 public final class KafkaServer implements AutoCloseable {
 
     private final Listener listener;
+    private final KafkaAssembly assembly;
 
-    private KafkaServer(Listener listener) {
+    private KafkaServer(Listener listener, KafkaAssembly assembly) {
         this.listener = listener;
+        this.assembly = assembly;
     }
 
     /** @throws StartupException if the server cannot listen on {@code mq.kafka.addr} */
@@ -35,8 +37,9 @@ public final class KafkaServer implements AutoCloseable {
             UnaryOperator<List<Api<?>>> select) {
         Listener listener = Listener.bind(ListenerConfig.from(configuration), broker.memory(), sessions, tls);
         try {
-            listener.serve(select.apply(List.of()));
-            return new KafkaServer(listener);
+            KafkaAssembly assembly = new KafkaAssembly(broker, configuration, listener::address);
+            listener.serve(select.apply(assembly.apis()));
+            return new KafkaServer(listener, assembly);
         } catch (RuntimeException | Error e) {
             listener.close();
             throw e;
@@ -50,7 +53,8 @@ public final class KafkaServer implements AutoCloseable {
 
     @Override
     public void close() {
-        try (listener) {
+        try (listener;
+                assembly) {
             listener.closeConnections();
         }
     }

@@ -18,7 +18,6 @@ import io.mq.kafka.api.Api;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -164,7 +164,7 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
         new NioDisk().deleteTree(directory);
     }
 
-    private void closeClients() throws Exception {
+    public void closeClients() throws Exception {
         for (AutoCloseable client : clients) {
             client.close();
         }
@@ -269,9 +269,13 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
     }
 
     public RawClient connect() {
+        return connect(SocketFactory.getDefault());
+    }
+
+    public RawClient connect(SocketFactory sockets) {
         try {
-            RawClient client =
-                    new RawClient(new Socket(address().getAddress(), address().getPort()));
+            RawClient client = new RawClient(
+                    sockets.createSocket(address().getAddress(), address().getPort()));
             clients.add(client);
             return client;
         } catch (IOException e) {

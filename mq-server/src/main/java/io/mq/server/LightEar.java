@@ -5,6 +5,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,14 @@ final class LightEar {
                     + "|profiles|protocol-core|regions|retries|sdk-core|third-party-jackson-core|utils(-lite)?"
                     + "|httpclient5|httpcore5(-h2)?|reactive-streams)(-spi)?\\.jar");
 
+    /** The Kafka listener, and the libraries that only it needs. */
+    private static final Pattern KAFKA_JAR = Pattern.compile(
+            "(mq-kafka|lib/(kafka-[\\w-]+|snappy-java|hash4j|re2j|metrics-core|HdrHistogram|pcollections))\\.jar");
+
+    private static final String APPLICATION_XML = "META-INF/application.xml";
+
+    private static final Pattern KAFKA_MODULE = Pattern.compile("<module>\\s*<ejb>mq-kafka\\.jar</ejb>\\s*</module>");
+
     /** A library with one of these descriptors contains beans, entities or servlets, and must stay in the EAR. */
     private static final List<String> DESCRIPTORS =
             List.of("META-INF/beans.xml", "META-INF/persistence.xml", "META-INF/web-fragment.xml");
@@ -59,9 +68,11 @@ final class LightEar {
     /**
      * @param added the user's jars, which become libraries of the EAR
      * @param usesS3 whether to keep the libraries of the S3 store
+     * @param usesKafka whether to keep the Kafka listener and its libraries
      * @return the EAR to deploy, which works only in the given Payara domain
      */
-    static Path write(InputStream whole, List<Path> added, Path domain, boolean usesS3) throws IOException {
+    static Path write(InputStream whole, List<Path> added, Path domain, boolean usesS3, boolean usesKafka)
+            throws IOException {
         Path light = domain.resolve("mq.ear");
         Path outside = Files.createDirectories(domain.resolve(OUTSIDE));
         List<Path> libraries = new ArrayList<>();
@@ -70,7 +81,14 @@ final class LightEar {
             out.setLevel(Deflater.NO_COMPRESSION);
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 String name = entry.getName();
-                if (!usesS3 && S3_LIBRARY.matcher(name).matches()) {
+                if ((!usesS3 && S3_LIBRARY.matcher(name).matches())
+                        || (!usesKafka && KAFKA_JAR.matcher(name).matches())) {
+                    continue;
+                }
+                if (!usesKafka && name.equals(APPLICATION_XML)) {
+                    String descriptor = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+                    out.putNextEntry(new ZipEntry(name));
+                    out.write(KAFKA_MODULE.matcher(descriptor).replaceFirst("").getBytes(StandardCharsets.UTF_8));
                     continue;
                 }
                 if (!LIBRARY.matcher(name).matches()) {

@@ -108,7 +108,12 @@ final class Node {
         String other = System.getProperty(OTHER_EAR);
         try (InputStream ear =
                 other == null ? RuntimeDirectory.resource("mq/mq.ear") : Files.newInputStream(Path.of(other))) {
-            return LightEar.write(ear, archives.libraries(), domain, Boolean.parseBoolean(settings.get("uses-s3")));
+            return LightEar.write(
+                    ear,
+                    archives.libraries(),
+                    domain,
+                    Boolean.parseBoolean(settings.get("uses-s3")),
+                    Boolean.parseBoolean(settings.get("uses-kafka")));
         }
     }
 }

@@ -22,6 +22,7 @@ final class StartupBanner {
         String first = grpc.split(", ")[0];
         out.printf("mq %s is ready after %.1f s%n%n", ServerCommand.Version.mq(), startTime.toMillis() / 1000.0);
         line(out, "gRPC", grpc);
+        StartupReport.find("kafka").ifPresent(address -> line(out, "Kafka", address));
         line(out, "REST", url);
         line(out, "Console", url);
         for (WebApplication application : applications) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,14 +34,15 @@ class LightEarTest {
                 "lib/plain.jar", Jars.of(Map.of("plain.txt", CONTENT)),
                 "lib/with blank.jar", Jars.of(Map.of("blank.txt", CONTENT)),
                 "lib/users.jar", Jars.of(Map.of("META-INF/beans.xml", new byte[0]))));
-        light = LightEar.write(new ByteArrayInputStream(ear), List.of(), domain, false);
+        light = LightEar.write(new ByteArrayInputStream(ear), List.of(), domain, false, false);
     }
 
     @Test
     void jarThatWouldReplaceALibraryOfMqIsRecognized(@TempDir Path root) throws IOException {
         byte[] derby = Jars.of(Map.of("derby/Page.class", new byte[0], "module-info.class", new byte[0]));
         byte[] driver = Jars.of(Map.of("other/Driver.class", new byte[0], "module-info.class", new byte[0]));
-        LightEar.write(new ByteArrayInputStream(Jars.of(Map.of("lib/derby.jar", derby))), List.of(), root, false);
+        LightEar.write(
+                new ByteArrayInputStream(Jars.of(Map.of("lib/derby.jar", derby))), List.of(), root, false, false);
 
         assertThat(LightEar.findSharedClass(Files.write(root.resolve("a.jar"), derby), root))
                 .contains("derby/Page.class");
@@ -52,10 +54,35 @@ class LightEarTest {
     void awsSdkIsUnpackedOnlyForAnS3Store(@TempDir Path with, @TempDir Path without) throws IOException {
         byte[] ear = Jars.of(Map.of("lib/s3.jar", Jars.of(Map.of("s3.txt", CONTENT))));
 
-        LightEar.write(new ByteArrayInputStream(ear), List.of(), with, true);
-        LightEar.write(new ByteArrayInputStream(ear), List.of(), without, false);
+        LightEar.write(new ByteArrayInputStream(ear), List.of(), with, true, false);
+        LightEar.write(new ByteArrayInputStream(ear), List.of(), without, false, false);
 
         assertThat(with.resolve("libraries/s3.jar")).exists();
+        assertThat(without.resolve("libraries")).isEmptyDirectory();
+    }
+
+    @Test
+    void kafkaListenerIsDeployedOnlyIfItIsEnabled(@TempDir Path with, @TempDir Path without) throws IOException {
+        byte[] jar = Jars.of(Map.of("any.txt", CONTENT));
+        byte[] descriptor = Files.readAllBytes(Path.of("../mq-ear/src/main/application/META-INF/application.xml"));
+        byte[] ear = Jars.of(
+                Map.of("mq-kafka.jar", jar, "lib/kafka-clients.jar", jar, "META-INF/application.xml", descriptor));
+
+        try (ZipFile enabled = new ZipFile(LightEar.write(new ByteArrayInputStream(ear), List.of(), with, false, true)
+                        .toFile());
+                ZipFile disabled =
+                        new ZipFile(LightEar.write(new ByteArrayInputStream(ear), List.of(), without, false, false)
+                                .toFile())) {
+            assertThat(enabled.getEntry("mq-kafka.jar")).isNotNull();
+            assertThat(enabled.getInputStream(enabled.getEntry("META-INF/application.xml")))
+                    .hasBinaryContent(descriptor);
+            assertThat(disabled.getEntry("mq-kafka.jar")).isNull();
+            assertThat(disabled.getInputStream(disabled.getEntry("META-INF/application.xml")))
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("mq-grpc.jar")
+                    .doesNotContain("kafka");
+        }
+        assertThat(with.resolve("libraries/kafka-clients.jar")).exists();
         assertThat(without.resolve("libraries")).isEmptyDirectory();
     }
 

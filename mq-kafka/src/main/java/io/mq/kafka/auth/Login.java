@@ -36,10 +36,12 @@ public final class Login implements AutoCloseable {
     private static final List<String> MECHANISMS =
             Arrays.stream(Mechanism.values()).map(Mechanism::name).toList();
 
-    private static final CompletableFuture<Void> ADMITTED = CompletableFuture.completedFuture(null);
+    /** A client id and a software name of this length fit the user agent in the list of connections. */
+    private static final int NAME_CHARS_MAX = 79;
 
     private final Sessions sessions;
     private final ClientSocket listing;
+    private final String host;
     private final Supplier<List<X509Certificate>> certificates;
     private final ClientConnection quota = new ClientConnection();
 
@@ -47,14 +49,16 @@ public final class Login implements AutoCloseable {
     private Mechanism mechanism;
 
     private boolean expectsBareToken;
+    private String clientId = "";
     private String software = "";
 
     /** Null until the client has signed in. */
     private volatile Session session;
 
-    public Login(Sessions sessions, ClientSocket listing, Supplier<List<X509Certificate>> certificates) {
+    public Login(Sessions sessions, ClientSocket listing, String host, Supplier<List<X509Certificate>> certificates) {
         this.sessions = sessions;
         this.listing = listing;
+        this.host = host;
         this.certificates = certificates;
     }
 
@@ -91,17 +95,43 @@ public final class Login implements AutoCloseable {
         return expectsBareToken;
     }
 
-    public void identifySoftware(String name, String version) {
-        software = name.isEmpty() ? "" : name + "/" + version;
+    /** Notes what the client says about itself in ApiVersions, for the list of connections. */
+    public void identify(Call call, String softwareName, String softwareVersion) {
+        clientId = cut(call.clientId());
+        software = softwareName.isEmpty() ? "" : cut(softwareName + "/" + softwareVersion);
     }
 
-    /** Completes when the call has a session: at once if the client has signed in or authentication is off. */
-    public CompletableFuture<Void> admit(Call call) {
-        if (mechanism != null) {
-            call.closeConnection("it did not finish SASL");
-            return CompletableFuture.failedFuture(new IllegalSaslStateException("send SaslAuthenticate first"));
+    private static String cut(String text) {
+        return text.substring(0, Math.min(text.length(), NAME_CHARS_MAX));
+    }
+
+    /** Makes sure that the call has a session. Otherwise throws, and closes the connection after the error response. */
+    public void admit(Call call) {
+        if (session != null) {
+            return;
         }
-        return session != null ? ADMITTED : signIn(call, Optional.empty());
+        try {
+            clientId = cut(call.clientId());
+            signInWithoutSasl();
+        } catch (RuntimeException e) {
+            call.closeConnection(e.getMessage());
+            throw e;
+        }
+    }
+
+    /**
+     * Signs the client in with its certificate, or anonymously. The event loop may call this while the connection has
+     * no request in progress.
+     *
+     * @throws RuntimeException if the client must authenticate in another way, or is over its connection quota
+     */
+    public void signInWithoutSasl() {
+        if (mechanism != null) {
+            throw new IllegalSaslStateException("send SaslAuthenticate first");
+        }
+        Credentials credentials = credentials(Optional.empty());
+        // Only passwords and JWTs are checked asynchronously.
+        accept(credentials, sessions.signIn(credentials).join());
     }
 
     public CompletableFuture<SaslHandshakeResponseData> handshake(Call call, SaslHandshakeRequestData request) {
@@ -131,7 +161,10 @@ public final class Login implements AutoCloseable {
                     refuse(call, Errors.ILLEGAL_SASL_STATE, "send SaslHandshake first"));
         }
         try {
-            return signIn(call, Optional.of(chosen.authorization(request.authBytes())))
+            clientId = cut(call.clientId());
+            Credentials credentials = credentials(Optional.of(chosen.authorization(request.authBytes())));
+            return sessions.signIn(credentials)
+                    .thenAcceptAsync(caller -> accept(credentials, caller), call.worker())
                     .handle((signedIn, failure) ->
                             failure == null ? new SaslAuthenticateResponseData() : refuse(call, failure));
         } catch (SaslException e) {
@@ -153,26 +186,14 @@ public final class Login implements AutoCloseable {
         return new SaslAuthenticateResponseData().setErrorCode(error.code()).setErrorMessage(message);
     }
 
-    private CompletableFuture<Void> signIn(Call call, Optional<String> authorization) {
-        Credentials credentials = new Credentials(
-                authorization,
-                certificates.get(),
-                call.clientAddress().getAddress().getHostAddress());
-        CompletableFuture<Session> signedIn = sessions.signIn(credentials);
-        CompletableFuture<Void> accepted = signedIn.isDone()
-                ? signedIn.thenAccept(caller -> accept(call, credentials, caller))
-                : signedIn.thenAcceptAsync(caller -> accept(call, credentials, caller), call.worker());
-        return accepted.whenComplete((none, failure) -> {
-            if (failure != null) {
-                call.closeConnection(Failures.cause(failure).toString());
-            }
-        });
+    private Credentials credentials(Optional<String> authorization) {
+        return new Credentials(authorization, certificates.get(), host);
     }
 
-    private void accept(Call call, Credentials credentials, Session caller) {
+    private void accept(Credentials credentials, Session caller) {
         caller.requireUser();
         sessions.admit(quota, credentials, caller);
-        session = caller.of(listing.called(caller.userName(), () -> call.clientId() + " " + software));
+        session = caller.of(listing.called(caller.userName(), () -> clientId + " " + software));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mq.kafka.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.core.access.AccessToken;
 import java.util.Base64;
 import javax.security.sasl.SaslException;
 
@@ -20,7 +21,7 @@ enum Mechanism {
                 throw new SaslException("the authorization id must be empty or equal to the user name");
             }
             String password = parts[2];
-            return parts[1].equals(TOKEN_USER)
+            return parts[1].equals(TOKEN_USER) && password.startsWith(AccessToken.PREFIX)
                     ? "Bearer " + password
                     : "Basic " + Base64.getEncoder().encodeToString((parts[1] + ":" + password).getBytes(UTF_8));
         }
@@ -42,8 +43,8 @@ enum Mechanism {
         }
     };
 
-    /** No user can have this name. With it, the password of PLAIN is a token or a JWT. */
-    private static final String TOKEN_USER = "$token";
+    /** With this user name, the password of PLAIN may be one of mq's tokens. */
+    private static final String TOKEN_USER = "token";
 
     private static final String BEARER = "auth=Bearer ";
 

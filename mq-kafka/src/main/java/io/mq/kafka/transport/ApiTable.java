@@ -23,7 +23,7 @@ final class ApiTable {
     ApiTable(List<Api<?>> served) {
         served.forEach(this::add);
         add(Api.of(ApiKeys.API_VERSIONS, 4, ApiVersionsRequestData.class, (call, request) -> {
-            Login.of(call).identifySoftware(request.clientSoftwareName(), request.clientSoftwareVersion());
+            Login.of(call).identify(call, request.clientSoftwareName(), request.clientSoftwareVersion());
             return CompletableFuture.completedFuture(versions());
         }));
         add(Api.of(

@@ -89,7 +89,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         ClientInfo.Protocol.KAFKA,
                         NetUtil.toSocketAddressString(clientAddress),
                         () -> onLoop(() -> close("an operator asked for it")));
-        this.login = new Login(shared.sessions(), listing, () -> TlsDetection.peerCertificates(socket));
+        this.login = new Login(
+                shared.sessions(),
+                listing,
+                clientAddress.getAddress().getHostAddress(),
+                () -> TlsDetection.peerCertificates(socket));
         this.state = new ConnectionState(worker);
         state.get(Login.class, () -> login);
     }
@@ -159,8 +163,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 running.add(exchange);
                 worker.execute(() -> exchange.run(apis));
             }
-            Frame frame =
-                    frames.isInFrame() || acceptsRequest() ? frames.next(login.isAuthenticated(), isIdle()) : null;
+            Frame frame = frames.isInFrame() || acceptsRequest() ? frames.next(login, isIdle()) : null;
             if (frame == null) {
                 return;
             }
@@ -245,7 +248,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (login.isRevoked()) {
             close("its credentials are no longer valid");
         } else if (!login.isAuthenticated() && now - openedNanos > LOGIN_TIMEOUT_NANOS) {
-            close("it did not authenticate in time");
+            signInOrClose();
         } else if (now - activeNanos > shared.config().idleTimeout().toNanos()) {
             close("it is idle");
         } else if (frames.isStalled(now)) {
@@ -257,6 +260,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else {
             advance();
         }
+    }
+
+    /** A client that has a certificate, or needs no credentials, may stay without having sent a request. */
+    private void signInOrClose() {
+        try {
+            if (isIdle() && !frames.isInFrame()) {
+                login.signInWithoutSasl();
+                return;
+            }
+        } catch (RuntimeException e) {
+            LOG.log(Level.TRACE, "The client has no other credentials", e);
+        }
+        close("it did not authenticate in time");
     }
 
     /** Reads no more, and closes the connection once its Produce requests have their responses. */

@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -118,11 +117,19 @@ final class Exchange implements Call {
         header = new RequestHeader(new RequestHeaderData(reader, headerVersion), headerVersion);
         AbstractRequest request = AbstractRequest.parseRequest(api.key(), version, reader).request;
         frame.growCharge(reader.heapBytes());
-        CompletableFuture<?> admitted = ApiTable.needsSession(api.key())
-                ? connection.login().admit(this)
-                : CompletableFuture.completedFuture(null);
-        var unused = admitted.thenCompose(allowed -> api.handle(this, request.data()))
+        var unused = serve(api, request)
                 .whenCompleteAsync((result, failure) -> end(() -> respond(request, result, failure)), worker());
+    }
+
+    private CompletableFuture<? extends ApiMessage> serve(Api<?> api, AbstractRequest request) {
+        try {
+            if (ApiTable.needsSession(api.key())) {
+                connection.login().admit(this);
+            }
+            return api.handle(this, request.data());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** After version 0 of SaslHandshake, the client's token and the reply are frames without Kafka's headers. */
@@ -133,13 +140,11 @@ final class Exchange implements Call {
         var unused = connection
                 .login()
                 .authenticate(this, request)
-                .whenCompleteAsync((result, failure) -> end(() -> encodeBare(result)), worker());
+                .whenCompleteAsync((result, failure) -> end(this::encodeBare), worker());
     }
 
-    private ByteBuf encodeBare(SaslAuthenticateResponseData result) {
-        return result.errorCode() == Errors.NONE.code()
-                ? connection.allocate(Integer.BYTES).writeInt(0)
-                : null;
+    private ByteBuf encodeBare() {
+        return closeReason == null ? connection.allocate(Integer.BYTES).writeInt(0) : null;
     }
 
     private ByteBuf respond(AbstractRequest request, ApiMessage result, Throwable failure) {
@@ -156,7 +161,8 @@ final class Exchange implements Call {
             return null;
         }
         if (omitsResponse) {
-            connection.traffic().served(header.apiKey().name, Errors.NONE.name());
+            Errors error = closeReason == null ? Errors.NONE : Errors.NETWORK_EXCEPTION;
+            connection.traffic().served(header.apiKey().name, error.name());
             return null;
         }
         return encode(message);

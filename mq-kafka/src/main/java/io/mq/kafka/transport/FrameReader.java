@@ -3,6 +3,7 @@ package io.mq.kafka.transport;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryAccount.Reservation;
 import io.mq.core.session.Credentials;
+import io.mq.kafka.auth.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
@@ -96,12 +97,12 @@ final class FrameReader {
      * @param isIdle whether the connection has no other request in progress
      * @throws RuntimeException if the frame is refused
      */
-    Frame next(boolean isAuthenticated, boolean isIdle) {
+    Frame next(Login login, boolean isIdle) {
         if (!fill(size)) {
             return null;
         }
         if (frame == null) {
-            frame = allocate(size.getInt(0), isAuthenticated, isIdle);
+            frame = allocate(size.getInt(0), login, isIdle);
             frameStartNanos = System.nanoTime();
         }
         if (frame == null || !fill(frame.bytes())) {
@@ -114,12 +115,16 @@ final class FrameReader {
         return complete;
     }
 
-    private Frame allocate(int bytes, boolean isAuthenticated, boolean isIdle) {
-        int bytesMax = isAuthenticated ? shared.config().frameBytesMax() : UNAUTHENTICATED_BYTES_MAX;
+    private Frame allocate(int bytes, Login login, boolean isIdle) {
+        int bytesMax = shared.config().frameBytesMax();
         if (bytes <= 0 || bytes > bytesMax) {
             throw new InvalidRequestException("a request has %d bytes, but the limit is %d".formatted(bytes, bytesMax));
         }
-        if (!isAuthenticated) {
+        if (!login.isAuthenticated() && bytes > UNAUTHENTICATED_BYTES_MAX) {
+            // A client with a certificate may begin with a large Produce request.
+            login.signInWithoutSasl();
+        }
+        if (!login.isAuthenticated()) {
             // Strangers must not stand in line with the requests of users.
             if (!shared.tryAcquireForConnection(bytes)) {
                 throw shared.connections().refusal();

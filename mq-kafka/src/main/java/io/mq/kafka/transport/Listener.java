@@ -45,6 +45,9 @@ public final class Listener implements AutoCloseable {
     /** The objects of an idle connection without TLS, and the bytes that it may read ahead. */
     private static final int CONNECTION_BYTES = (4 << 10) + FrameReader.SMALL_BYTES;
 
+    /** The state of a TLS engine, and one record that is being decrypted. */
+    private static final int TLS_BYTES = 24 << 10;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
     private final ListenerResources shared;
@@ -117,7 +120,8 @@ public final class Listener implements AutoCloseable {
 
     private void accept(SocketChannel socket) {
         KafkaTraffic traffic = shared.sessions().clients().kafka();
-        if (sockets.size() >= shared.config().connectionsMax() || !shared.tryAcquireForConnection(CONNECTION_BYTES)) {
+        int bytes = CONNECTION_BYTES + (tls.isPresent() ? TLS_BYTES : 0);
+        if (sockets.size() >= shared.config().connectionsMax() || !shared.tryAcquireForConnection(bytes)) {
             traffic.refused();
             var unused = socket.close();
             return;
@@ -125,7 +129,7 @@ public final class Listener implements AutoCloseable {
         traffic.opened();
         socket.closeFuture().addListener(closed -> {
             traffic.closed();
-            shared.connections().release(CONNECTION_BYTES);
+            shared.connections().release(bytes);
         });
         tls.ifPresent(server -> socket.pipeline().addLast(new TlsDetection(server, sslContext.orElseThrow(), workers)));
         socket.pipeline().addLast(new Connection(shared, apis, socket));

@@ -28,6 +28,7 @@ class ExamplesIT {
               <version>1</version>
               <packaging>pom</packaging>
               <modules>
+                <module>debezium</module>
                 <module>java</module>
                 <module>jakarta-ee</module>
                 <module>message-driven-bean</module>

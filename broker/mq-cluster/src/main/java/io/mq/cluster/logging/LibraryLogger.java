@@ -28,6 +28,10 @@ final class LibraryLogger extends LegacyAbstractLogger {
             // A start prints hundreds of lines. mq logs membership and leader changes itself.
             info = Level.CONFIG;
         }
+        if (name.startsWith("org.apache.kafka.")) {
+            // Kafka's group coordinator logs every step of every rebalance.
+            info = Level.CONFIG;
+        }
         if (name.startsWith("org.apache.ratis.grpc.server.")) {
             // Ratis warns about every attempt to reach a replica that is down.
             warn = Level.CONFIG;

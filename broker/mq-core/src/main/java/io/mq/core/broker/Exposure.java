@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.access.SignIn;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.TlsSettings;
@@ -21,8 +22,9 @@ public final class Exposure {
      * on loopback.
      */
     public static Optional<String> warning(Configuration configuration) {
-        List<HostAndPort> open = Stream.of(NodeSettings.ADDR, NodeSettings.HTTP_ADDR)
-                .map(configuration::get)
+        List<HostAndPort> open = Stream.concat(
+                        Stream.of(NodeSettings.ADDR, NodeSettings.HTTP_ADDR).map(configuration::get),
+                        configuration.get(KafkaSettings.ADDR).stream())
                 .filter(address -> !address.isLoopback())
                 .toList();
         List<String> risks = Stream.of(authenticationRisk(configuration), tlsRisk(configuration))

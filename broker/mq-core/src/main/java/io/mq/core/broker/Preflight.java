@@ -4,6 +4,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.config.Setting;
@@ -38,8 +39,8 @@ public final class Preflight {
      * through a separate class loader.
      *
      * @param progress receives lines that say what a check is waiting for
-     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3}, and a
-     *     {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
+     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3},
+     *     {@code uses-kafka}, and a {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report(Consumer<String> progress) {
         try {
@@ -58,6 +59,8 @@ public final class Preflight {
         waitForOwnNames(configuration, progress);
         requireFree(configuration, NodeSettings.ADDR, "gRPC", "--addr");
         requireFree(configuration, NodeSettings.HTTP_ADDR, "HTTP", "--http-addr");
+        Optional<HostAndPort> kafka = configuration.get(KafkaSettings.ADDR);
+        kafka.ifPresent(address -> requireFree(address, false, "Kafka clients", "--kafka-addr"));
         configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
         requireCertificates(configuration);
         Optional<String> warning = prepareDirectory(config);
@@ -65,6 +68,8 @@ public final class Preflight {
         return Map.of(
                 "uses-s3",
                 Boolean.toString(S3Config.isSelected(configuration)),
+                "uses-kafka",
+                Boolean.toString(kafka.isPresent()),
                 "warning",
                 warning.orElse(""),
                 NodeSettings.DATA_DIR.key(),
@@ -77,6 +82,7 @@ public final class Preflight {
         OwnNames names = new OwnNames(OwnNames::whyNotLocal, System::nanoTime, LockSupport::parkNanos, progress);
         names.waitFor(configuration.get(NodeSettings.ADDR).host(), "--addr");
         names.waitFor(configuration.get(NodeSettings.HTTP_ADDR).host(), "--http-addr");
+        configuration.get(KafkaSettings.ADDR).ifPresent(address -> names.waitFor(address.host(), "--kafka-addr"));
         configuration.get(ClusterSettings.ADDR).ifPresent(address -> names.waitFor(address.host(), "--cluster-addr"));
     }
 

@@ -1,0 +1,36 @@
+package io.mq.kafka;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.config.Configuration;
+import io.mq.kafka.admin.AdminApis;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.metadata.KafkaNodes;
+import io.mq.kafka.metadata.MetadataApis;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Builds and closes the objects that serve Kafka's requests, and lists their APIs. */
+final class KafkaAssembly implements AutoCloseable {
+
+    private final List<Api<?>> apis = new ArrayList<>();
+    private final KafkaNodes nodes;
+
+    /** @param boundAddress the listener's address with its actual port */
+    KafkaAssembly(Broker broker, Configuration configuration, Supplier<InetSocketAddress> boundAddress) {
+        nodes = new KafkaNodes(broker, configuration, boundAddress);
+        apis.addAll(new MetadataApis(broker, configuration, nodes).apis());
+        apis.addAll(new AdminApis(broker, configuration, nodes).apis());
+    }
+
+    List<Api<?>> apis() {
+        return List.copyOf(apis);
+    }
+
+    /** Called after all connections have been closed, and before the broker closes. */
+    @Override
+    public void close() {
+        nodes.close();
+    }
+}
