@@ -96,8 +96,10 @@ public final class RecordBatch {
     public static RecordBatch of(List<Record> records) {
         int regionSize = 0;
         boolean hasTtl = false;
+        CreateTimes times = new CreateTimes();
         for (Record record : records) {
             hasTtl |= record.hasTtl();
+            times.add(record.createTimeMillis().orElse(RecordCodec.NO_CREATE_TIME));
             regionSize = Math.addExact(regionSize, BatchBuilder.sizeOf(record));
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.addExact(HEADER_BYTES, regionSize));
@@ -105,8 +107,9 @@ public final class RecordBatch {
         for (Record record : records) {
             BatchBuilder.encode(record, RecordCodec.sizeOf(record), bytes);
         }
-        return withHeader(bytes.array(), records.size(), Compression.NONE, regionSize)
-                .declaringNoTtl(!hasTtl);
+        RecordBatch batch = withHeader(bytes.array(), records.size(), Compression.NONE, regionSize);
+        times.declareIn(batch);
+        return batch.declaringNoTtl(!hasTtl);
     }
 
     /**
@@ -224,6 +227,11 @@ public final class RecordBatch {
      */
     public long latestTimeMillis() {
         return timeBound().millis(appendTimeMillis());
+    }
+
+    /** Returns whether create times were declared. Valid only before {@link #stampAppendTime}. */
+    public boolean declaresCreateTimes() {
+        return !timeBound().isAppendTime();
     }
 
     private TimeBound timeBound() {
@@ -405,7 +413,7 @@ public final class RecordBatch {
 
     /**
      * Validates a batch received from a producer, before it is stamped. Compressed records are not decompressed;
-     * {@link #requireValidDecompressed} validates those.
+     * {@link #requireValidDecompressed} validates those. Both declare the create times of the records that they read.
      *
      * @param recordBytesMax the maximum encoded size of a record in an uncompressed batch
      * @param uncompressedBytesMax the maximum total size of the records after decompression
@@ -439,7 +447,7 @@ public final class RecordBatch {
                     "records_crc: expected %08x, found %08x".formatted(crc, bytes.getInt(RECORDS_CRC_AT)));
         }
         if (codec == Compression.NONE) {
-            RecordsRegion.requireValid(region(), count(), recordBytesMax);
+            RecordsRegion.requireValid(region(), count(), recordBytesMax).declareIn(this);
         }
     }
 
@@ -460,7 +468,8 @@ public final class RecordBatch {
         byte[] decompressed = buffers.get(size);
         codec.decompress(region(), decompressed, size);
         codec.requireSingleFrame(region());
-        RecordsRegion.requireValid(ByteBuffer.wrap(decompressed, 0, size), count(), recordBytesMax);
+        RecordsRegion.requireValid(ByteBuffer.wrap(decompressed, 0, size), count(), recordBytesMax)
+                .declareIn(this);
     }
 
     /**

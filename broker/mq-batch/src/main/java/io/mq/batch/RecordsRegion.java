@@ -20,11 +20,13 @@ final class RecordsRegion {
      * Checks that the region contains exactly {@code count} valid records, each of at most {@code recordBytesMax}
      * bytes besides its {@linkplain RecordCodec#exemptBytes exempt bytes}.
      *
+     * @return the records' create times
      * @throws InvalidBatchException if a check fails
      */
-    static void requireValid(ByteBuffer region, int count, int recordBytesMax) {
+    static CreateTimes requireValid(ByteBuffer region, int count, int recordBytesMax) {
         int end = region.limit();
         int found = 0;
+        CreateTimes times = new CreateTimes();
         while (region.hasRemaining()) {
             requireTag(region);
             int length = Varint.get(region);
@@ -32,7 +34,7 @@ final class RecordsRegion {
                 throw new InvalidBatchException("records: record %d goes past the end of the records".formatted(found));
             }
             int start = region.position();
-            requireReadable(region.limit(start + length), found);
+            times.add(requireReadable(region.limit(start + length), found));
             if (length > recordBytesMax
                     && length - RecordCodec.exemptBytes(region.slice(start, length)) > recordBytesMax) {
                 throw new InvalidBatchException("records: record %d has %d bytes, at most %d are allowed"
@@ -42,11 +44,13 @@ final class RecordsRegion {
             found++;
         }
         requireCount(count, found);
+        return times;
     }
 
-    private static void requireReadable(ByteBuffer record, int number) {
+    /** Returns the record's create time. */
+    private static long requireReadable(ByteBuffer record, int number) {
         try {
-            RecordCodec.requirePublishable(record);
+            return RecordCodec.requirePublishable(record);
         } catch (InvalidBatchException e) {
             throw new InvalidBatchException("records: record %d: %s".formatted(number, e.getMessage()));
         }

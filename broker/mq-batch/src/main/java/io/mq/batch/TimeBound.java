@@ -50,7 +50,7 @@ record TimeBound(int seconds, boolean isOnEveryRecord, boolean declaresNoTtl) {
         return seconds << 2 | (isOnEveryRecord ? 2 : 0) | (declaresNoTtl ? 1 : 0);
     }
 
-    private boolean isAppendTime() {
+    boolean isAppendTime() {
         return seconds == 0 && !isOnEveryRecord;
     }
 

@@ -25,6 +25,14 @@ class BatchParserTest {
     }
 
     @Test
+    void producerCannotSetTheBoundOfCreateTimes() throws IOException {
+        RecordBatch parsed = parse(message(batch.declareCreateTimes(5_000_000, true)));
+        parsed.stampAppendTime(1_000);
+
+        assertThat(parsed.latestTimeMillis()).isEqualTo(1_000);
+    }
+
+    @Test
     void acceptsReorderedAndUnknownFields() throws IOException {
         byte[] stored = message(batch);
         ByteArrayOutputStream other = new ByteArrayOutputStream();

@@ -53,6 +53,24 @@ class EncryptedBatchTest {
     }
 
     @Test
+    void sparseBatchKeepsItsHeaderAndSurvivorsThroughEncryption() throws GeneralSecurityException {
+        RecordBatch original = RecordBatch.of(List.of(Records.record("a"))).declareCreateTimes(9_000, true);
+        original.stampAppendTime(1_000);
+        SparseBatchBuilder one = new SparseBatchBuilder(original, 5);
+        one.add(7, original.records().get(0));
+
+        for (RecordBatch sparse : List.of(one.build(9), new SparseBatchBuilder(original, 5).build(9))) {
+            RecordBatch encrypted = EncryptedBatch.encrypt(sparse, TOPIC, PARTITION, KEY, SHIFT);
+            encrypted.stamp(5);
+
+            assertThat(encrypted.isSparse()).isTrue();
+            assertThat(encrypted.isEmpty()).isEqualTo(sparse.isEmpty());
+            assertThat(encrypted.latestTimeMillis()).isEqualTo(9_000);
+            assertThat(decrypted(encrypted, TOPIC, PARTITION).bytes()).isEqualTo(sparse.bytes());
+        }
+    }
+
+    @Test
     void decryptionRestoresOriginalBatchWithAssignedOffset() {
         Seeds.forEach(100, random -> {
             RecordBatch batch = any(random.nextInt(3), List.of(Records.any(random), Records.any(random)));

@@ -1,6 +1,5 @@
 package io.mq.core.delivery;
 
-import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -17,7 +16,7 @@ import java.util.List;
 /**
  * Removes filtered and expired records from stored batches. The offsets in a batch must be consecutive, so removing a
  * record cuts the batch in two. For example, removing offset 5 from the batch 0-9 yields the batches 0-4 and 6-9. A
- * batch that loses no records is left unchanged.
+ * batch that loses no records is left unchanged. A sparse batch is cut at its gaps, so the result contains none.
  *
  * <p>Without a filter or a topic TTL, only a trim or a record's own TTL header can remove it. Untrimmed batches that
  * are known to have no TTL headers are not decoded.
@@ -83,7 +82,7 @@ public final class BatchCutter {
     public Cut cut(LogSlice decrypted, long fromOffset) {
         LogSlice untouched = deliveryFilter.hasFilterOrTopicTtl() || hasTrimmedRecords(decrypted, logStart)
                 ? decrypted.first(0)
-                : withoutTtlAtStart(decrypted);
+                : withoutTtlAtStart(beforeFirstSparse(decrypted));
         if (!untouched.isEmpty()) {
             return new Cut(untouched, untouched.nextOffset(), false);
         }
@@ -116,6 +115,14 @@ public final class BatchCutter {
         return !slice.isEmpty() && slice.batches().get(0).baseOffset() < logStart;
     }
 
+    private static LogSlice beforeFirstSparse(LogSlice slice) {
+        int count = 0;
+        while (count < slice.batches().size() && !slice.batches().get(count).isSparse()) {
+            count++;
+        }
+        return slice.first(count);
+    }
+
     private LogSlice withoutTtlAtStart(LogSlice slice) {
         if (isKnownWithoutTtl(withoutTtl, slice)) {
             return slice;
@@ -145,7 +152,7 @@ public final class BatchCutter {
     private boolean applyFilter(RecordBatch batch, long fromOffset) {
         // Do not scan the first batch for TTL headers again. If that scan is needed, cut() has already done it.
         boolean isFirst = examinedBytes == 0;
-        if (!deliveryFilter.hasFilterOrTopicTtl() && !isFirst && isWithoutTtl(batch)) {
+        if (!deliveryFilter.hasFilterOrTopicTtl() && !isFirst && !batch.isSparse() && isWithoutTtl(batch)) {
             return tryKeep(batch);
         }
         if (deliveryFilter.hasExpired(batch)) {
@@ -155,19 +162,22 @@ public final class BatchCutter {
         BatchRecords records = BatchRecords.of(deliveryFilter.topic(), partition, batch);
         long runStart = fromOffset;
         long runEnd = fromOffset;
+        int runBytes = 0;
         for (OffsetRecord record : records.from(fromOffset)) {
             if (!admits(batch, record)) {
                 continue;
             }
             if (record.offset() > runEnd) {
-                if (!tryKeepRun(batch, records, runStart, runEnd)) {
+                if (!tryKeepRun(batch, records, runStart, runEnd, runBytes)) {
                     return false;
                 }
                 runStart = record.offset();
+                runBytes = 0;
             }
+            runBytes += record.encoded().remaining();
             runEnd = record.offset() + 1;
         }
-        return tryKeepRun(batch, records, runStart, runEnd);
+        return tryKeepRun(batch, records, runStart, runEnd, runBytes);
     }
 
     private boolean admits(RecordBatch batch, OffsetRecord record) {
@@ -175,8 +185,12 @@ public final class BatchCutter {
                 && deliveryFilter.admits(batch, record, partition, attempts.of(record.offset()));
     }
 
-    private boolean tryKeepRun(RecordBatch batch, BatchRecords records, long start, long end) {
-        return start == end || tryKeep(part(batch, (int) (start - batch.baseOffset()), records.asStored(start, end)));
+    private boolean tryKeepRun(RecordBatch batch, BatchRecords records, long start, long end, int bytes) {
+        if (start == end) {
+            return true;
+        }
+        Compression codec = bytes < COMPRESSED_BYTES_MIN ? Compression.NONE : batch.compression();
+        return tryKeep(end - start == batch.count() ? batch : records.copy(batch, start, end, codec));
     }
 
     private boolean tryKeep(RecordBatch batch) {
@@ -186,13 +200,5 @@ public final class BatchCutter {
         kept.add(batch);
         keptBytes += batch.sizeInBytes();
         return true;
-    }
-
-    private static RecordBatch part(RecordBatch whole, int first, List<ByteBuffer> run) {
-        if (run.size() == whole.count()) {
-            return whole;
-        }
-        boolean isShort = run.stream().mapToInt(ByteBuffer::remaining).sum() < COMPRESSED_BYTES_MIN;
-        return BatchBuilder.partOf(whole, first, run, isShort ? Compression.NONE : whole.compression());
     }
 }

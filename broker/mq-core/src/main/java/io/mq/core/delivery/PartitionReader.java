@@ -273,7 +273,8 @@ final class PartitionReader implements SubscriberAssignment {
         }
         position = unexpired;
         onSent.accept(unexpired);
-        return (int) (next - from);
+        // Compaction can leave gaps of billions of offsets.
+        return (int) Math.min(Integer.MAX_VALUE, next - from);
     }
 
     /** Filters the batches, offers them to the subscriber, and returns the offset at which to continue. */

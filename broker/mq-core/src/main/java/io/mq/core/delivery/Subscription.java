@@ -358,7 +358,7 @@ public final class Subscription {
      * @return true if more work remains for the shared pool
      */
     private boolean send(int messagesMax, Sending sending) {
-        int sent = 0;
+        long sent = 0;
         try {
             for (int atEnd = 0; atEnd < roundRobin.size(); turn = (turn + 1) % roundRobin.size()) {
                 if (!subscriber.isReady()) {

@@ -14,6 +14,9 @@ final class TtlHeader {
     private static final byte PAYLOAD = 0x12;
     private static final byte HEADER = 0x1A;
     private static final byte KEY = 0x32;
+    private static final byte CREATE_TIME = 0x58;
+    private static final byte NULL_PAYLOAD = 0x60;
+    private static final byte RAW_HEADER = 0x6A;
     private static final byte NAME = 0x0A;
 
     /**
@@ -28,6 +31,10 @@ final class TtlHeader {
         int end = record.limit();
         for (int at = record.position(); at < end; ) {
             byte tag = record.get(at++);
+            if (tag == CREATE_TIME || tag == NULL_PAYLOAD) {
+                at = afterVarint(record, at);
+                continue;
+            }
             int length = 0;
             byte group = -1;
             for (int shift = 0; group < 0 && at < end && shift < LENGTH_BITS_MAX; shift += 7) {
@@ -37,12 +44,20 @@ final class TtlHeader {
             if (group < 0 || length > end - at) {
                 return true;
             }
-            if (tag == HEADER ? mayBeNamed(record, at, length) : tag != PAYLOAD && tag != KEY) {
+            if ((tag == HEADER || tag == RAW_HEADER) ? mayBeNamed(record, at, length) : tag != PAYLOAD && tag != KEY) {
                 return true;
             }
             at += length;
         }
         return false;
+    }
+
+    private static int afterVarint(ByteBuffer record, int from) {
+        int at = from;
+        while (at < record.limit() && record.get(at) < 0) {
+            at++;
+        }
+        return at + 1;
     }
 
     private static boolean mayBeNamed(ByteBuffer record, int at, int length) {

@@ -44,7 +44,7 @@ public final class BackwardReader {
 
     private LogSlice lastSlice(long fromInclusive, long toExclusive) throws IOException, OffsetOutOfRangeException {
         long last = toExclusive - 1;
-        Optional<LogSlice> piece = cache.findPiece(partition, last);
+        Optional<LogSlice> piece = cache.findPiece(partition, log, last);
         if (piece.isPresent()) {
             return piece.get();
         }

@@ -2,11 +2,12 @@ package io.mq.core.read;
 
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
+import io.mq.batch.EncodedRecords;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
+import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Place;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
@@ -14,7 +15,6 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -32,6 +32,9 @@ import java.util.function.IntFunction;
  * <p>The cache has three tiers, for pieces that begin within 16 KiB, 256 KiB and 2 MiB of the requested record. Each
  * tier evicts its own oldest pieces. With few readers, the next 2 MiB stay cached for each reader. With many readers,
  * the last tier overflows first, so readers keep the pieces that they need soonest.
+ *
+ * <p>The pieces of a sparse batch may be sparse too. A piece belongs to one version of its log's content. Otherwise a
+ * reader could get a value that compaction has removed, and then find that the key's tombstone is gone as well.
  *
  * <p>Thread-safe. Reads may block on the disk.
  */
@@ -70,13 +73,20 @@ final class BatchCache {
      * The cached pieces, keyed by the location of their first record. This map and the tiers are guarded by
      * {@code this}.
      */
-    private final NavigableMap<Place, Piece> pieces =
-            new TreeMap<>(Comparator.comparing(Place::log).thenComparingLong(Place::offset));
+    private final NavigableMap<Key, Piece> pieces = new TreeMap<>(
+            Comparator.comparingLong(Key::version).thenComparing(Key::log).thenComparingLong(Key::offset));
 
     private final List<Tier> tiers = List.of(new Tier(PIECE_BYTES / 2), new Tier(256 << 10), new Tier(2 << 20));
 
+    /** @param version the log's content version before the batch was read */
+    private record Key(long version, PartitionId log, long offset) {
+        Key at(long other) {
+            return new Key(version, log, other);
+        }
+    }
+
     /** @param storedBase the base offset of the stored batch that the piece was split from */
-    private record Piece(Place first, long storedBase, RecordBatch batch) {
+    private record Piece(Key first, long storedBase, RecordBatch batch) {
         long heapBytes() {
             return (long) PIECE_HEAP_BYTES + batch.sizeInBytes();
         }
@@ -117,7 +127,7 @@ final class BatchCache {
             IntFunction<ByteBuffer> buffers,
             boolean prefersWhole)
             throws IOException, OffsetOutOfRangeException {
-        Place wanted = new Place(partition, cursor.nextOffset());
+        Key wanted = new Key(log.contentVersion(), partition, cursor.nextOffset());
         Optional<Piece> cached = find(wanted)
                 .filter(piece -> log.start() <= wanted.offset() && wanted.offset() < log.end())
                 .filter(piece -> !prefersWhole || piece.storedBase < wanted.offset());
@@ -143,8 +153,8 @@ final class BatchCache {
     }
 
     /** Returns the cached piece that contains an offset, if there is one. Never blocks on the disk. */
-    Optional<LogSlice> findPiece(PartitionId partition, long offset) {
-        return find(new Place(partition, offset)).map(piece -> sliceOf(piece.batch));
+    Optional<LogSlice> findPiece(PartitionId partition, SegmentLog log, long offset) {
+        return find(new Key(log.contentVersion(), partition, offset)).map(piece -> sliceOf(piece.batch));
     }
 
     /**
@@ -180,35 +190,38 @@ final class BatchCache {
     }
 
     /** Splits a batch, caches the pieces from the requested record on, and returns the first piece. */
-    private LogSlice split(Place wanted, SegmentLog log, LogSlice stored) throws IOException {
+    private LogSlice split(Key wanted, SegmentLog log, LogSlice stored) throws IOException {
         RecordBatch batch = decryptor
                 .decrypt(wanted.log(), log, stored, ByteBuffer::allocate)
                 .batches()
                 .get(0);
-        List<ByteBuffer> records;
+        EncodedRecords records;
         try {
-            records = batch.records();
+            records = batch.recordsWithOffsets();
         } catch (InvalidBatchException e) {
             // Return the malformed batch unsplit. The caller will hit the same error, report it and skip the batch.
             return stored;
         }
         RecordBatch first = null;
-        int from = (int) (wanted.offset() - batch.baseOffset());
+        long from = wanted.offset();
         int distance = 0;
         for (Tier tier : tiers) {
-            while (from < records.size() && distance < tier.distance) {
-                List<ByteBuffer> run = pieceAt(records, from);
-                boolean isTooLarge = run.get(0).remaining() > tierBytes() / 2;
+            while (from < batch.nextOffset() && distance < tier.distance) {
+                int index = records.indexAtOrAfter(from);
+                boolean isTooLarge =
+                        index < records.size() && records.get(index).remaining() > tierBytes() / 2;
                 if (isTooLarge && first != null) {
                     return sliceOf(first);
                 }
-                RecordBatch piece = BatchBuilder.partOf(batch, from, run, Compression.NONE);
+                int end = endOfPiece(records, index);
+                long to = end < records.size() ? records.offsetAt(end) : batch.nextOffset();
+                RecordBatch piece = SparseBatchBuilder.partOf(batch, records, from, to, Compression.NONE);
                 if (!isTooLarge) {
-                    addToCache(tier, new Piece(new Place(wanted.log(), piece.baseOffset()), batch.baseOffset(), piece));
+                    addToCache(tier, new Piece(wanted.at(from), batch.baseOffset(), piece));
                 }
                 first = first == null ? piece : first;
                 distance += piece.sizeInBytes();
-                from += run.size();
+                from = to;
             }
         }
         return sliceOf(first);
@@ -219,17 +232,16 @@ final class BatchCache {
         return new LogSlice(-1, 0, List.of(piece), piece.bytes());
     }
 
-    private static List<ByteBuffer> pieceAt(List<ByteBuffer> records, int from) {
-        List<ByteBuffer> run = new ArrayList<>();
-        long bytes = 0;
-        for (ByteBuffer record : records.subList(from, records.size())) {
-            bytes += BatchBuilder.sizeOf(record);
-            if (bytes > PIECE_BYTES && !run.isEmpty()) {
+    /** Returns the index after the last record of the piece that begins at an index. */
+    private static int endOfPiece(List<ByteBuffer> records, int first) {
+        int end = first;
+        for (long bytes = 0; end < records.size(); end++) {
+            bytes += BatchBuilder.sizeOf(records.get(end));
+            if (bytes > PIECE_BYTES && end > first) {
                 break;
             }
-            run.add(record);
         }
-        return run;
+        return end;
     }
 
     private long tierBytes() {
@@ -249,9 +261,10 @@ final class BatchCache {
         account.charge(tier.heapBytes - before);
     }
 
-    private synchronized Optional<Piece> find(Place place) {
+    private synchronized Optional<Piece> find(Key place) {
         return Optional.ofNullable(pieces.floorEntry(place))
                 .map(Map.Entry::getValue)
-                .filter(piece -> piece.first.log().equals(place.log()) && place.offset() < piece.batch.nextOffset());
+                .filter(piece ->
+                        piece.first.at(place.offset()).equals(place) && place.offset() < piece.batch.nextOffset());
     }
 }

@@ -1,16 +1,18 @@
 package io.mq.core.read;
 
+import io.mq.batch.Compression;
+import io.mq.batch.EncodedRecords;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -25,22 +27,22 @@ public final class BatchRecords {
 
     private final Topic topic;
     private final PartitionId partition;
-    private final long baseOffset;
-    private final List<ByteBuffer> records;
 
-    private BatchRecords(Topic topic, PartitionId partition, long baseOffset, List<ByteBuffer> records) {
+    /** Null if the batch is malformed. */
+    private final EncodedRecords records;
+
+    private BatchRecords(Topic topic, PartitionId partition, EncodedRecords records) {
         this.topic = topic;
         this.partition = partition;
-        this.baseOffset = baseOffset;
         this.records = records;
     }
 
     /** Decompresses a batch. A {@linkplain #isMalformed malformed} batch is logged, and has no records. */
     public static BatchRecords of(Topic topic, PartitionId partition, RecordBatch batch) {
         try {
-            return new BatchRecords(topic, partition, batch.baseOffset(), batch.records());
+            return new BatchRecords(topic, partition, batch.recordsWithOffsets());
         } catch (InvalidBatchException e) {
-            BatchRecords none = new BatchRecords(topic, partition, batch.baseOffset(), List.of());
+            BatchRecords none = new BatchRecords(topic, partition, null);
             none.logSkipped(batch.baseOffset(), batch.nextOffset() - 1, e);
             return none;
         }
@@ -49,7 +51,7 @@ public final class BatchRecords {
     /** Tests the records as they are stored, with all their headers. Returns false if the batch is malformed. */
     public static boolean anyMatch(RecordBatch batch, Predicate<ByteBuffer> test) {
         try {
-            for (ByteBuffer record : batch.records()) {
+            for (ByteBuffer record : batch.recordsWithOffsets()) {
                 if (test.test(record)) {
                     return true;
                 }
@@ -65,7 +67,7 @@ public final class BatchRecords {
      * can never be delivered, so readers skip its offsets.
      */
     public boolean isMalformed() {
-        return records.isEmpty();
+        return records == null;
     }
 
     /** Returns the records at or after an offset, in order. */
@@ -75,7 +77,7 @@ public final class BatchRecords {
 
             @Override
             public boolean hasNext() {
-                return index < records.size();
+                return index < size();
             }
 
             @Override
@@ -90,12 +92,28 @@ public final class BatchRecords {
 
     public Optional<OffsetRecord> find(long offset) {
         int index = indexOf(offset);
-        return offset < baseOffset || index == records.size() ? Optional.empty() : Optional.of(recordAt(index));
+        return index < size() && records.offsetAt(index) == offset ? Optional.of(recordAt(index)) : Optional.empty();
     }
 
-    /** Returns a range of records with all their headers, for building a smaller batch. */
-    public List<ByteBuffer> asStored(long fromInclusive, long toExclusive) {
-        return records.subList(indexOf(fromInclusive), indexOf(toExclusive));
+    /** Returns the offset of the first record at or after an offset, or {@code Long.MAX_VALUE} if there is none. */
+    public long ceiling(long offset) {
+        int index = indexOf(offset);
+        return index < size() ? records.offsetAt(index) : Long.MAX_VALUE;
+    }
+
+    /** Returns the offset of the last record at or before an offset, or -1 if there is none. */
+    public long floor(long offset) {
+        int index = indexOf(offset + 1) - 1;
+        return index < 0 ? -1 : records.offsetAt(index);
+    }
+
+    /**
+     * Copies a range of offsets into a smaller batch. Its records have all their headers.
+     *
+     * @param whole the batch that these records came from
+     */
+    public RecordBatch copy(RecordBatch whole, long fromInclusive, long toExclusive, Compression compression) {
+        return SparseBatchBuilder.partOf(whole, records, fromInclusive, toExclusive, compression);
     }
 
     /** Decodes a record without copying it. Logs a malformed record, and returns empty for it. */
@@ -137,10 +155,14 @@ public final class BatchRecords {
 
     /** Returns the number of records before an offset. */
     private int indexOf(long offset) {
-        return (int) Math.min(records.size(), Math.max(0, offset - baseOffset));
+        return isMalformed() ? 0 : records.indexAtOrAfter(offset);
+    }
+
+    private int size() {
+        return isMalformed() ? 0 : records.size();
     }
 
     private OffsetRecord recordAt(int index) {
-        return new OffsetRecord(baseOffset + index, RecordCodec.withBoundedHeaders(records.get(index)));
+        return new OffsetRecord(records.offsetAt(index), RecordCodec.withBoundedHeaders(records.get(index)));
     }
 }

@@ -41,7 +41,9 @@ public record Findings(
             Record kept = new Record(
                     record.key().map(key -> copy(key, key.remaining())),
                     copy(record.payload(), Math.min(payloadBytes, payloadBytesMax)),
-                    record.headers() instanceof EncodedHeaders encoded ? encoded.copy() : record.headers());
+                    record.headers() instanceof EncodedHeaders encoded ? encoded.copy() : record.headers(),
+                    record.createTimeMillis(),
+                    record.isTombstone());
             return new Hit(place, appendTime, kept, payloadBytes);
         }
 

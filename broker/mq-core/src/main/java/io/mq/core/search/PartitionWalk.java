@@ -7,6 +7,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.read.BackwardReader;
+import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;
 import io.mq.core.read.ReadResult;
@@ -116,14 +117,19 @@ final class PartitionWalk {
         return isBackward ? rest.to() - 1 : rest.from();
     }
 
-    boolean isWithin(RecordBatch batch) {
-        return rest.size() > 0 && batch.baseOffset() <= nextOffset() && nextOffset() < batch.nextOffset();
-    }
-
-    long takeOffset() {
-        long offset = nextOffset();
-        rest = isBackward ? new Range(rest.from(), offset) : new Range(offset + 1, rest.to());
-        return offset;
+    /**
+     * Moves past the next record of the batch that {@link #takeBatch} returned, and returns the record's offset. If no
+     * record is left within the range, moves past the batch instead.
+     */
+    OptionalLong takeOffset(RecordBatch batch, BatchRecords records) {
+        long offset = isBackward ? records.floor(nextOffset()) : records.ceiling(nextOffset());
+        boolean isFound = rest.from() <= offset && offset < rest.to();
+        if (isBackward) {
+            rest = new Range(rest.from(), isFound ? offset : Math.max(rest.from(), batch.baseOffset()));
+        } else {
+            rest = new Range(isFound ? offset + 1 : Math.min(rest.to(), batch.nextOffset()), rest.to());
+        }
+        return isFound ? OptionalLong.of(offset) : OptionalLong.empty();
     }
 
     /** Returns the batch that contains the next offset. Moves past offsets that are deleted or declared lost. */

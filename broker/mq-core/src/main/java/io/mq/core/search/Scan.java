@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
@@ -162,8 +163,12 @@ final class Scan {
     private void examine(PartitionWalk walk, RecordBatch batch, DeliveryFilter deliveryFilter) {
         scannedBytes += Math.max(batch.sizeInBytes(), batch.uncompressedSize());
         BatchRecords records = BatchRecords.of(topic, walk.partition(), batch);
-        while (walk.isWithin(batch) && !isFull()) {
-            Place place = new Place(walk.partition(), walk.takeOffset());
+        while (!isFull()) {
+            OptionalLong offset = walk.takeOffset(batch, records);
+            if (offset.isEmpty()) {
+                return;
+            }
+            Place place = new Place(walk.partition(), offset.getAsLong());
             scanned++;
             Optional<OffsetRecord> stored = records.find(place.offset());
             Optional<Record> record = stored.flatMap(records::decode);

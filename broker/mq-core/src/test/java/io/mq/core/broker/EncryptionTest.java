@@ -180,7 +180,7 @@ class EncryptionTest {
         long offset = 0;
         for (RecordBatch batch : batches) {
             batch.stampAppendTime(BrokerFixture.START.toEpochMilli());
-            batch.stamp(offset, 0);
+            batch.stamp(offset);
             offset = batch.nextOffset();
             all.put(batch.bytes());
         }

@@ -309,7 +309,8 @@ class FilteredReadingTest {
     @Test
     void batchDeclaredWithoutTtlIsNotScannedForExpiry() {
         RecordBatch batch = RecordBatch.of(List.of(Records.record("k", "0 ", BRIEF)));
-        batch.stamp(0, RecordBatch.of(List.of(Records.record("k", "0 ", OTHER))).leaderEpoch());
+        int leaderEpochAt = 34;
+        batch.bytes().put(leaderEpochAt, "NTTL".getBytes(StandardCharsets.US_ASCII));
         fixture.broker()
                 .batchPublisher()
                 .publish("t", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)

@@ -8,6 +8,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
+import io.mq.core.storage.Cleanings;
 import io.mq.core.storage.LogFixture;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.SegmentNotCachedException;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,27 @@ class LogReaderTest {
         assertThat(slice.nextOffset()).isEqualTo(3);
         Arrays.fill(buffer, (byte) 7);
         assertThat(slice.bytes().get(0)).isEqualTo((byte) 7);
+    }
+
+    @Test
+    void cachedPiecesOfABatchAreNotServedAfterItsCleaning() throws IOException {
+        LogFixture fixture = LogFixture.create();
+        fixture.append(
+                LogFixture.TIME, Collections.nCopies(100, "x".repeat(2000)).toArray(String[]::new));
+        LogReader reader = readerOf(fixture.append(1));
+        assertThat(firstOffsetIn(reader.read(20, 1, LargeBatches.SPLIT))).isEqualTo(20);
+        assertThat(firstOffsetIn(reader.backward(1).readLast(0, 21))).isEqualTo(20);
+
+        fixture.log().completeRecovery();
+        fixture.log().checkpointed(fixture.forced());
+        Cleanings.clean(fixture.log(), 0, 100, offset -> offset > 21);
+
+        assertThat(firstOffsetIn(reader.backward(1).readLast(0, 21))).isEqualTo(22);
+        assertThat(firstOffsetIn(reader.read(20, 1, LargeBatches.SPLIT))).isEqualTo(22);
+    }
+
+    private static long firstOffsetIn(ReadResult<LogSlice> read) {
+        return read.orThrow().batches().get(0).recordsWithOffsets().offsetAt(0);
     }
 
     @Test

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
- * Fetches messages for callers that have no subscription. A fetch skips any number of expired messages, so an empty
+ * Fetches messages for callers that have no subscription. A fetch skips any number of expired or compacted messages, so an empty
  * result always means that the fetch reached the end of the partition. For the same reason, a fetch waits for the
  * download of a tiered segment regardless of its wait time.
  *
@@ -340,6 +340,7 @@ public final class MessageFetcher {
                     }
                     message.map(memory::keep).ifPresent(messages::add);
                 }
+                skippedBytes += batch.isEmpty() ? batch.sizeInBytes() : 0;
                 next = batch.nextOffset();
             }
             if (messages.isEmpty()) {
