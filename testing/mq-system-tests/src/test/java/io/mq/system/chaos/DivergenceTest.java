@@ -25,7 +25,7 @@ class DivergenceTest {
     private void write(String node, String log, int content) throws IOException {
         ByteBuffer payload = ByteBuffer.wrap(new byte[] {(byte) content});
         RecordBatch batch = RecordBatch.of(List.of(new Record(Optional.empty(), payload, List.of())));
-        batch.stamp(0, 0);
+        batch.stamp(0);
         Path folder = Files.createDirectories(directory.resolve(node + "/shards/0/topics/" + log));
         Files.write(folder.resolve("0.log"), ByteString.copyFrom(batch.bytes()).toByteArray());
     }
