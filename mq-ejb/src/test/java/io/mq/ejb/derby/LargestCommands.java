@@ -34,6 +34,11 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand;
+import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
@@ -100,6 +105,7 @@ import io.mq.core.message.TopicKey;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.producer.ProducerSequences;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -191,6 +197,7 @@ final class LargestCommands {
         largest.addTopics();
         largest.addProducer();
         largest.addLogGroups();
+        largest.addKafkaGroup();
         largest.addQueue();
         largest.addSchedule();
         largest.addLargestMessages();
@@ -198,6 +205,19 @@ final class LargestCommands {
         largest.addClaims();
         largest.addEncryption();
         return largest.commands;
+    }
+
+    private void addKafkaGroup() {
+        CoordinatorEpoch coordinator = new CoordinatorEpoch(0, Long.MAX_VALUE);
+        SetOffsetsCommand.Offset offset =
+                new SetOffsetsCommand.Offset(PARTITION, Long.MAX_VALUE, text(Short.MAX_VALUE));
+        add(
+                new ElectCoordinatorCommand(new CoordinatorEpoch(0, 0)),
+                new WriteMembershipCommand(
+                        coordinator,
+                        List.of(new MembershipRecord(
+                                pick("aZ09+/", 64), Long.MAX_VALUE, ByteBuffer.allocate(4 << 20)))),
+                new SetOffsetsCommand(coordinator, name(), List.of(offset), true, NOW));
     }
 
     private void add(Command<?>... more) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupRecord;
@@ -26,6 +27,7 @@ import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerSequences;
@@ -128,7 +130,8 @@ class StoredTablesTest {
                 row(Logs.TIERED, segment.place(), segment),
                 row(Transactions.ROWS, transaction.id(), transaction),
                 row(Transactors.LAST, 1L, new TransactorState(2, TransactionStatus.COMMITTED, 3, 4)),
-                row(ConnectionRecords.CLAIMS, 1L, new Claim(1, 2, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 3)));
+                row(ConnectionRecords.CLAIMS, 1L, new Claim(1, 2, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 3)),
+                row(KafkaGroupState.MEMBERSHIP, "k", new MembershipRecord("k", 1, ByteBuffer.wrap(new byte[] {2}))));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

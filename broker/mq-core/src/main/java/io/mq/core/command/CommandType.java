@@ -92,7 +92,10 @@ public enum CommandType {
     CREATE_TAGGED_TOPIC(115, FeatureLevels.RELEASE_0_5, Proposer.ANY_NODE),
     ALTER_TAGGED_TOPIC(116, FeatureLevels.RELEASE_0_5, Proposer.ANY_NODE),
     PUT_TAGGED_TOPIC(117, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    DELETE_FILTERED(120, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
+    DELETE_FILTERED(120, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    ELECT_KAFKA_COORDINATOR(121, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    WRITE_KAFKA_MEMBERSHIP(122, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    SET_KAFKA_OFFSETS(123, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

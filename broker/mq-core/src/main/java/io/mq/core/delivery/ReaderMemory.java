@@ -49,6 +49,13 @@ final class ReaderMemory {
         held += more;
     }
 
+    /** Charges a Kafka member's bytes, or throws a {@link BrokerException} with {@link Reason#LIMIT_REACHED}. */
+    static void acquire(MemoryAccount account, long bytes) {
+        if (bytes > 0 && (bytes > limit(account) || !account.tryAcquire(bytes, limit(account)))) {
+            throw refusal(account);
+        }
+    }
+
     private static long bytes(int partitions) {
         return partitions == 0 ? 0 : SUBSCRIPTION_BYTES + (long) partitions * PARTITION_BYTES;
     }

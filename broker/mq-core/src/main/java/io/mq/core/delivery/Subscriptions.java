@@ -12,6 +12,7 @@ import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public final class Subscriptions {
     private final InstantSource clock;
     private final SubscriptionAdmission admission;
     private final ConsumerGroups groups;
+    private final KafkaMembers kafkaMembers;
 
     private final Map<Subscription, Live> live = new ConcurrentHashMap<>();
 
@@ -96,6 +98,7 @@ public final class Subscriptions {
         this.memory = memory;
         this.clock = clock;
         this.admission = admission;
+        this.kafkaMembers = new KafkaMembers(memory, context::nanoTime);
         this.groups = new ConsumerGroups(
                 state, this::openingCommitted, starts, assigner, config.groupsMax(), config.groupMembersMax());
     }
@@ -150,6 +153,9 @@ public final class Subscriptions {
     }
 
     private Optional<BrokerException> refusal(SubscribeRequest request) {
+        if (request.hasGroup() && kafkaMembers.hasMembers(request.group())) {
+            return Optional.of(KafkaMembers.connected(request.group(), "consume with other clients in this group"));
+        }
         BrokerException closed = closeReason;
         return closed == null ? admission.refusal(request) : Optional.of(closed);
     }
@@ -391,15 +397,35 @@ public final class Subscriptions {
     }
 
     public boolean hasMembers(String group) {
+        return hasOwnMembers(group) || kafkaMembers.hasMembers(group);
+    }
+
+    /** Returns whether the group has members other than Kafka clients. */
+    public boolean hasOwnMembers(String group) {
         return groups.hasMembers(group);
     }
 
+    public KafkaMembers kafkaMembers() {
+        return kafkaMembers;
+    }
+
     public Set<String> groupsWithMembers() {
-        return groups.names();
+        Set<String> names = new HashSet<>(groups.names());
+        names.addAll(kafkaMembers.groupsWithMembers());
+        return names;
     }
 
     public List<MemberDescription> members(String group) {
-        return groups.describe(group);
+        return kafkaMembers.hasMembers(group)
+                ? kafkaMembers.describe(group, (topic, partition) -> committed(group, topic, partition))
+                : groups.describe(group);
+    }
+
+    private long committed(String group, String topic, int partition) {
+        return state.topic(topic)
+                .flatMap(found -> state.offset(group, found.partition(partition)))
+                .map(GroupOffset::offset)
+                .orElse(0L);
     }
 
     /** Returns the number of subscriptions to which this node sends messages. */

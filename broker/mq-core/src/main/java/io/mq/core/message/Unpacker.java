@@ -56,7 +56,7 @@ public final class Unpacker {
         return RecordBatch.wrap(ByteBuffer.wrap(nextBytes()));
     }
 
-    private byte[] nextBytes() {
+    public byte[] nextBytes() {
         byte[] bytes = new byte[nextInt()];
         source.get(bytes);
         return bytes;

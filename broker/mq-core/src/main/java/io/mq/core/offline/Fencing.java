@@ -3,6 +3,7 @@ package io.mq.core.offline;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.producer.ProducerState;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.table.StateImage;
@@ -40,6 +41,8 @@ final class Fencing {
         int nextTopicId = image.nextTopicId() + (shard == 0 ? TOPIC_ID_STEP : 0);
         return new StateImage(image.applied(), nextTopicId, image.tables())
                 .with(ProducerStates.PRODUCERS, producers)
-                .with(Generations.LATEST, generations);
+                .with(Generations.LATEST, generations)
+                // Kafka's consumers must join again, and then continue at the restored offsets.
+                .with(KafkaGroupState.MEMBERSHIP, Map.of());
     }
 }

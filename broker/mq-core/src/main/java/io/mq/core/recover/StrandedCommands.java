@@ -19,6 +19,9 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.SetOffsetsCommand;
+import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
@@ -73,6 +76,7 @@ final class StrandedCommands {
             DeleteGroupRecordCommand.class,
             DeleteGroupCommand.class,
             DeleteFencedGroupCommand.class,
+            ElectCoordinatorCommand.class,
             SeekCommand.class,
             UseMasterKeyCommand.class,
             RaiseLevelCommand.class,
@@ -103,6 +107,7 @@ final class StrandedCommands {
             RedriveCommand.class,
             DeleteSettledCommand.class,
             AssignPartitionCommand.class,
+            WriteMembershipCommand.class,
             OpenProducerCommand.class,
             AdoptProducerCommand.class,
             ExpireProducersCommand.class,
@@ -132,6 +137,7 @@ final class StrandedCommands {
                 .onEach(REBUILT, command -> {})
                 .onEach(DROPPED, command -> {})
                 .on(CommitOffsetCommand.class, this::commit)
+                .on(SetOffsetsCommand.class, this::setOffsets)
                 .on(TrimCommand.class, this::trim)
                 .on(PurgeQueueCommand.class, this::purge)
                 .on(ConfigureGroupCommand.class, this::configure)
@@ -146,6 +152,14 @@ final class StrandedCommands {
         beforeCopiedBatches(commit.partition(), commit.offset())
                 .ifPresent(offset -> apply(new CommitOffsetCommand(
                         commit.group(), commit.partition(), offset, commit.metadata(), commit.committedAt())));
+    }
+
+    private void setOffsets(SetOffsetsCommand set) {
+        List<SetOffsetsCommand.Offset> capped = set.offsets().stream()
+                .flatMap(each -> beforeCopiedBatches(each.partition(), each.offset()).stream()
+                        .map(offset -> new SetOffsetsCommand.Offset(each.partition(), offset, each.metadata())))
+                .toList();
+        apply(new SetOffsetsCommand(set.coordinator(), set.group(), capped, set.mayRewind(), set.committedAt()));
     }
 
     private void trim(TrimCommand trim) {

@@ -15,6 +15,7 @@ import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
@@ -70,6 +71,7 @@ public final class ShardState implements StateMachine {
     private final TopicKeys keys;
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
+    private final KafkaGroupState kafkaGroups;
     private final Transactions transactions = new Transactions();
     private final Transactors transactors = new Transactors();
 
@@ -85,13 +87,14 @@ public final class ShardState implements StateMachine {
 
     private ShardState(ShardDirectory directory, LogStorage storage) {
         catalog = new Catalog(parts, () -> listener);
-        producers = new ProducerStates(catalog);
+        producers = new ProducerStates(catalog, level);
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
         groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
+        kafkaGroups = new KafkaGroupState(level, catalog, logs, offsets, backlogs);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);
         parts.addAll(List.of(
@@ -114,6 +117,7 @@ public final class ShardState implements StateMachine {
                 groups,
                 connections,
                 groupFences,
+                kafkaGroups,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
@@ -207,6 +211,10 @@ public final class ShardState implements StateMachine {
 
     public GroupRecords groups() {
         return groups;
+    }
+
+    public KafkaGroupState kafkaGroups() {
+        return kafkaGroups;
     }
 
     public Backlogs backlogs() {

@@ -6,6 +6,7 @@ import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerStates;
@@ -41,7 +42,8 @@ public final class StateTables {
             Logs.TIERED,
             Transactions.ROWS,
             Transactors.LAST,
-            ConnectionRecords.CLAIMS);
+            ConnectionRecords.CLAIMS,
+            KafkaGroupState.MEMBERSHIP);
 
     private StateTables() {}
 }

@@ -18,6 +18,11 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand;
+import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
@@ -144,6 +149,18 @@ final class CommandSamples {
             case SEEK -> new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)));
             case ASSIGN_PARTITION -> new AssignPartitionCommand("g", PARTITION, 3);
             case DELETE_GROUP -> new DeleteGroupCommand("g");
+            case ELECT_KAFKA_COORDINATOR -> new ElectCoordinatorCommand(new CoordinatorEpoch(1, 2));
+            case WRITE_KAFKA_MEMBERSHIP ->
+                new WriteMembershipCommand(
+                        new CoordinatorEpoch(1, 2),
+                        List.of(new MembershipRecord("k", 3, ByteBuffer.wrap(new byte[] {4}))));
+            case SET_KAFKA_OFFSETS ->
+                new SetOffsetsCommand(
+                        new CoordinatorEpoch(1, 2),
+                        "g",
+                        List.of(new SetOffsetsCommand.Offset(PARTITION, 3, "m")),
+                        true,
+                        TIME);
             case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
             case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));
             case DELETE_GROUP_RECORD -> new DeleteGroupRecordCommand("g", TIME);

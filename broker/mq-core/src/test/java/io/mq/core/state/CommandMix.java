@@ -135,6 +135,9 @@ final class CommandMix {
     }
 
     private Command<?> next() {
+        if (random.nextInt(15) == 0) {
+            return KafkaCommandMix.any(random, anyGroup(), anyPartition(), anyTime());
+        }
         if (random.nextInt(10) == 0) {
             List<Command<?>> each = ConnectionCommandMix.of(random, anyPartition());
             return each.get(random.nextInt(each.size()));

@@ -3,6 +3,7 @@ package io.mq.core.broker.group;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
@@ -98,6 +99,9 @@ public final class GroupConfigurer {
             }
             if (after.isQueue() && subscriptions.hasMembers(group)) {
                 throw Groups.hasMembers(group);
+            }
+            if (!after.filter().isEmpty() && subscriptions.kafkaMembers().hasMembers(group)) {
+                throw KafkaMembers.connected(group, "set a filter");
             }
             if (after.isQueue()) {
                 topics.forEach(GroupConfigurer::requireDeadLetterName);

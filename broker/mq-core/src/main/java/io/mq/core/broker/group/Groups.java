@@ -9,6 +9,7 @@ import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.Subscriptions;
@@ -59,6 +60,7 @@ public final class Groups {
     private final GroupLimiter limiter;
     private final LagScanner scanner;
     private final StallDetector stalls;
+    private final KafkaGroups kafka;
     private final StuckReaders stuckReaders = new StuckReaders();
 
     public Groups(
@@ -85,6 +87,11 @@ public final class Groups {
         this.limiter = limiter;
         this.scanner = scanner;
         this.stalls = stalls;
+        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, clock);
+    }
+
+    public KafkaGroups kafka() {
+        return kafka;
     }
 
     public GroupConfigurer configurer() {
@@ -207,18 +214,25 @@ public final class Groups {
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
         limiter.requireCapacityFor(request.group());
+        if (!request.isDryRun() && kafka.members().hasMembers(request.group())) {
+            throw KafkaMembers.connected(request.group(), "seek the group");
+        }
         return seeker.seek(request);
     }
 
     /** @throws BrokerException {@link Reason#LIMIT_REACHED} if the metadata is too long, or a new group does not fit */
     public void requireRoomForOffset(String group, String metadata) {
-        if (metadata.length() > limits.metadataCharsMax()) {
+        if (!fitsMetadata(metadata)) {
             throw Limits.reached(
                     "metadata of %d characters".formatted(metadata.length()),
                     limits.metadataCharsMax(),
                     "mq.limits.metadata-chars-max");
         }
         limiter.requireCapacityFor(group);
+    }
+
+    public boolean fitsMetadata(String metadata) {
+        return metadata.length() <= limits.metadataCharsMax();
     }
 
     public void requireValidName(String group) {

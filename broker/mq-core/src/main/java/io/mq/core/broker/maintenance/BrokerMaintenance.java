@@ -21,6 +21,7 @@ import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
+import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.storage.Scrubber;
 import io.mq.core.task.Action;
 import io.mq.core.task.BackgroundTask;
@@ -56,6 +57,12 @@ public final class BrokerMaintenance {
 
     /** How long a client has to resolve a lost response, even if memory for transactors is short. */
     private static final Duration TRANSACTOR_IDLE_MIN = Duration.ofHours(1);
+
+    /**
+     * Kafka clients take a new producer id at every start, so theirs expire after this time if there are many. It is
+     * three times as long as librdkafka retries a batch by default, which is longer than other clients do.
+     */
+    private static final Duration KAFKA_PRODUCER_IDLE_MIN = Duration.ofMinutes(15);
 
     /**
      * The intervals and limits of the maintenance tasks.
@@ -230,11 +237,16 @@ public final class BrokerMaintenance {
     void expireProducers() {
         Duration expiration = schedule.producerExpiration;
         expireIdleFor(expiration, this::expireProducers);
-        // Just after an outage, transactors are idle only because their clients could not reach the broker.
-        boolean expiresEarly = metadata.needsRoomForTransactors()
-                && expiration.compareTo(TRANSACTOR_IDLE_MIN) > 0
-                && nanoClock.getAsLong() - startNanos >= TRANSACTOR_IDLE_MIN.toNanos();
+        boolean expiresEarly = metadata.needsRoomForTransactors() && mayExpireEarly(TRANSACTOR_IDLE_MIN);
         expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, this::expireTransactors);
+        if (metadata.needsRoomForProducers() && mayExpireEarly(KAFKA_PRODUCER_IDLE_MIN)) {
+            expireIdleFor(KAFKA_PRODUCER_IDLE_MIN, this::expireKafkaProducers);
+        }
+    }
+
+    /** Just after an outage, clients are idle only because they could not reach the broker. */
+    private boolean mayExpireEarly(Duration idle) {
+        return schedule.producerExpiration.compareTo(idle) > 0 && nanoClock.getAsLong() - startNanos >= idle.toNanos();
     }
 
     private void expireIdleFor(Duration idle, BiConsumer<Shard, Instant> expiry) {
@@ -253,6 +265,16 @@ public final class BrokerMaintenance {
         expire(
                 shard,
                 shard.state().producers().idleSince(idleSince),
+                ids -> new ExpireProducersCommand(ids, idleSince));
+    }
+
+    private void expireKafkaProducers(Shard shard, Instant idleSince) {
+        ProducerStates producers = shard.state().producers();
+        expire(
+                shard,
+                producers.idleSince(idleSince).stream()
+                        .filter(producers::isKafka)
+                        .toList(),
                 ids -> new ExpireProducersCommand(ids, idleSince));
     }
 

@@ -14,6 +14,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.topic.Catalog;
 import java.time.InstantSource;
@@ -92,6 +93,12 @@ public final class BatchPublisher {
     /** Publishes a batch atomically, either now or at the time given by {@code due}. */
     public CompletableFuture<Published> publish(
             String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+        if (batch.producerId() != 0 && KafkaSequences.isMarked(batch.producerEpoch())) {
+            throw BrokerException.of(
+                    Reason.PRODUCER_FENCED,
+                    "producer_epoch %s was never assigned; use the epoch that the PublishStream returned"
+                            .formatted(Integer.toUnsignedString(batch.producerEpoch())));
+        }
         if (batch.producerId() != 0 && due != Due.NOW) {
             throw Bounds.invalid(
                     "batch",
@@ -99,6 +106,20 @@ public final class BatchPublisher {
         }
         return shards.withPartition(
                 topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due));
+    }
+
+    /**
+     * Publishes a batch that the Kafka listener has converted. If the batch has a producer id, its sequence number is
+     * checked by {@linkplain KafkaSequences Kafka's rules}.
+     */
+    public CompletableFuture<Published> publishFromKafka(Topic topic, int partition, RecordBatch batch) {
+        Shard shard = shards.of(topic, Catalog.require(topic, partition).partition());
+        shard.requireKafkaLevel();
+        if (batch.producerId() != 0) {
+            ProducerOpener.requireCapacityFor(batch.producerId(), shard, limits.producersMax());
+            batch.stampProducer(batch.producerId(), KafkaSequences.mark(batch.producerEpoch()), batch.baseSequence());
+        }
+        return publish(topic, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW);
     }
 
     private CompletableFuture<Published> publish(

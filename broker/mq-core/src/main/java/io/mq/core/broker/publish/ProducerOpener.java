@@ -59,12 +59,16 @@ final class ProducerOpener {
     CompletableFuture<Opened> open(Topic topic, ProducerOpenRequest opening) {
         long producerId = opening.producerId();
         List<Shard> targets = targetShards(opening.shard());
-        ProducerStates known = shards.catalog().state().producers();
-        if (known.find(producerId).isEmpty() && known.size() >= producersMax) {
-            throw Limits.reached("another producer", producersMax, "mq.limits.producers-max");
-        }
+        requireCapacityFor(producerId, shards.catalog(), producersMax);
         Instant now = Instant.ofEpochMilli(clock.millis());
         return open(new Attempt(topic, producerId, opening.after(), targets, now), ATTEMPTS);
+    }
+
+    static void requireCapacityFor(long producerId, Shard shard, int producersMax) {
+        ProducerStates known = shard.state().producers();
+        if (known.size() >= producersMax && known.find(producerId).isEmpty()) {
+            throw Limits.reached("another producer", producersMax, "mq.limits.producers-max");
+        }
     }
 
     /** Returns the shards other than the catalog that must adopt the new epoch. */

@@ -43,6 +43,9 @@ public final class MetadataMemory {
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
+    /** A tenth of the default of {@code mq.limits.producers-max}. */
+    private static final int MANY_PRODUCERS = 10_000;
+
     /**
      * The most metadata, in bytes, that a command may add on the basis of the last periodic measurement. A larger
      * addition triggers a new measurement, because the last one may miss recent changes, such as those made by a
@@ -79,6 +82,7 @@ public final class MetadataMemory {
         long bytes = (long) state.topicCount() * TOPIC_BYTES + (long) state.partitionCount() * PARTITION_BYTES;
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
+                    + shard.kafkaGroups().heapBytes()
                     + shard.access().policy().heapBytes()
                     + shard.connections()
                             .all()
@@ -105,6 +109,12 @@ public final class MetadataMemory {
     /** Returns whether idle transactors should expire early, because new ones may soon be refused. */
     public boolean needsRoomForTransactors() {
         return transactorBytes() > account.limit() / 4 || account.used() > account.limit() / 4 * 3;
+    }
+
+    /** Returns whether idle Kafka producers should expire early, because new producers may soon be refused. */
+    public boolean needsRoomForProducers() {
+        return account.used() > account.limit() / 2
+                || shards.stream().anyMatch(shard -> shard.producers().size() > MANY_PRODUCERS);
     }
 
     private long transactorBytes() {

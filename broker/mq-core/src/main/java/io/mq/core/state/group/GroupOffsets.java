@@ -260,6 +260,26 @@ public final class GroupOffsets implements StatePart {
         return sought;
     }
 
+    /**
+     * Replaces an offset, or deletes it if the new one is negative. Commits from earlier assignments are refused from
+     * now on, and after a move backward so are the offsets in prepared transactions.
+     */
+    @StateMachineOnly
+    public void set(GroupOffset offset) {
+        Optional<GroupOffset> present = find(offset.group(), offset.partition());
+        if (present.isPresent() && offset.offset() < present.get().offset()) {
+            transactions.dropConsumption(offset.group(), offset.partition()::equals);
+        }
+        if (offset.offset() >= 0) {
+            change(offset);
+            generations.end(offset.key());
+        } else if (present.isPresent()) {
+            forget(present.get());
+            byGroup.get(offset.group()).remove(offset.partition());
+            byGroup.remove(offset.group(), Map.of());
+        }
+    }
+
     Boolean delete(DeleteGroupCommand command) {
         records.delete(command.group());
         transactions.dropConsumption(command.group(), partition -> true);

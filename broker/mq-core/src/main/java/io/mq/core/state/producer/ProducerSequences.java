@@ -70,10 +70,9 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
         if (sequence == nextSequence) {
             return OptionalLong.empty();
         }
-        for (StoredBatch stored : recent) {
-            if (stored.baseSequence == sequence && stored.count == batch.count()) {
-                return OptionalLong.of(stored.baseOffset);
-            }
+        OptionalLong original = findRecent(batch);
+        if (original.isPresent()) {
+            return original;
         }
         // Sequence numbers wrap around, so compare them by their signed difference.
         int ahead = sequence - nextSequence;
@@ -87,6 +86,14 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
                 Reason.SEQUENCE_GAP,
                 "base_sequence: found %s, which matches neither the next batch nor one of the last %d; send the batches in order, starting at %s",
                 sequence);
+    }
+
+    /** Returns the base offset of the recent batch that has the same sequence numbers. */
+    OptionalLong findRecent(RecordBatch batch) {
+        return recent.stream()
+                .filter(stored -> stored.baseSequence == batch.baseSequence() && stored.count == batch.count())
+                .mapToLong(StoredBatch::baseOffset)
+                .findFirst();
     }
 
     private BrokerException refusal(Reason reason, String text, int sequence) {

@@ -4,6 +4,7 @@ import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
@@ -14,6 +15,7 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.ColumnType;
@@ -62,6 +64,7 @@ public final class ProducerStates implements StatePart {
                             row -> ProducerSequences.decode(row.nextInt(), row.nextBytes()));
 
     private final Catalog catalog;
+    private final FeatureLevel level;
 
     private final Map<Long, ProducerState> producers = new ConcurrentHashMap<>();
     private final ProducersByUse byUse = new ProducersByUse();
@@ -75,8 +78,9 @@ public final class ProducerStates implements StatePart {
      */
     private final Map<Long, Integer> temporaryTopics = new ConcurrentHashMap<>();
 
-    public ProducerStates(Catalog catalog) {
+    public ProducerStates(Catalog catalog, FeatureLevel level) {
         this.catalog = catalog;
+        this.level = level;
     }
 
     public Optional<ProducerState> find(long producerId) {
@@ -166,6 +170,7 @@ public final class ProducerStates implements StatePart {
      * @throws BrokerException with {@link Reason#PRODUCER_FENCED} if the stored epoch differs from {@code after}
      */
     ProducerState open(long producerId, OptionalInt after, Instant time) {
+        requireNotKafka(producerId);
         ProducerState present = producers.get(producerId);
         int epoch = present == null ? after.orElse(0) : present.epoch();
         if (epoch != after.orElse(epoch)) {
@@ -180,11 +185,21 @@ public final class ProducerStates implements StatePart {
      * @throws BrokerException with {@link Reason#PRODUCER_FENCED} if a later epoch is already known
      */
     private ProducerState adopt(long producerId, int epoch, Instant time) {
+        requireNotKafka(producerId);
         int present = find(producerId).map(ProducerState::epoch).orElse(0);
         if (present > epoch) {
             throw fenced(producerId, present, epoch);
         }
         return change(new ProducerState(producerId, epoch, time.toEpochMilli()));
+    }
+
+    private void requireNotKafka(long producerId) {
+        if (isKafka(producerId)) {
+            throw BrokerException.of(
+                    Reason.PRODUCER_FENCED,
+                    "producer id %s belongs to a Kafka client; choose another"
+                            .formatted(Long.toUnsignedString(producerId)));
+        }
     }
 
     private ProducerState change(ProducerState producer) {
@@ -221,10 +236,25 @@ public final class ProducerStates implements StatePart {
      *     {@link Reason#SEQUENCE_GAP} or {@link Reason#SEQUENCE_FORGOTTEN}
      */
     public OptionalLong findDuplicate(PartitionId partition, RecordBatch batch) {
+        ProducerSequences known = sequences.find(new ProducerSequences.Key(batch.producerId(), partition));
+        if (followsKafkaRules(batch)) {
+            return KafkaSequences.findDuplicate(known, batch);
+        }
         requireCurrent(batch);
-        return sequences
-                .find(new ProducerSequences.Key(batch.producerId(), partition))
-                .findDuplicate(batch);
+        return known.findDuplicate(batch);
+    }
+
+    /** A Kafka producer that claims the id of one of mq's own producers is fenced like any other impostor. */
+    private boolean followsKafkaRules(RecordBatch batch) {
+        return KafkaSequences.isMarked(batch.producerEpoch())
+                && level.level() >= FeatureLevels.RELEASE_0_5
+                && (!producers.containsKey(batch.producerId()) || isKafka(batch.producerId()));
+    }
+
+    public boolean isKafka(long producerId) {
+        return find(producerId)
+                .filter(producer -> KafkaSequences.isMarked(producer.epoch()))
+                .isPresent();
     }
 
     private void requireCurrent(RecordBatch batch) {
@@ -253,7 +283,8 @@ public final class ProducerStates implements StatePart {
     @StateMachineOnly
     public void stored(PartitionId partition, RecordBatch batch) {
         ProducerSequences.Key key = new ProducerSequences.Key(batch.producerId(), partition);
-        ProducerSequences more = sequences.find(key).with(batch);
+        ProducerSequences known = sequences.find(key);
+        ProducerSequences more = followsKafkaRules(batch) ? KafkaSequences.with(known, batch) : known.with(batch);
         sequences.put(key, more);
         sequenceChanges.put(key, more);
     }

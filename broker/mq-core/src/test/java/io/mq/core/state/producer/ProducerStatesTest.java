@@ -11,6 +11,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
@@ -115,7 +116,7 @@ class ProducerStatesTest {
     private NaiveProducers expected = new NaiveProducers();
 
     private static ProducerStates none() {
-        return new ProducerStates(new Catalog(List.of(), () -> StateListener.NONE));
+        return new ProducerStates(new Catalog(List.of(), () -> StateListener.NONE), new FeatureLevel());
     }
 
     private static Topic topic(int id) {

@@ -1,0 +1,215 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.delivery.KafkaMembers;
+import io.mq.core.delivery.Subscriptions;
+import io.mq.core.error.Attempts;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.group.GroupOffset;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * What the Kafka listener's group coordinators need from the broker: an epoch, storage for their membership records,
+ * and the groups' offsets. A Kafka group is an ordinary log group whose members Kafka's coordinator manages.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class KafkaGroups {
+
+    private final Shards shards;
+    private final Subscriptions subscriptions;
+    private final GroupLimiter limiter;
+    private final GroupSequencer sequencer;
+    private final InstantSource clock;
+
+    KafkaGroups(
+            Shards shards,
+            Subscriptions subscriptions,
+            GroupLimiter limiter,
+            GroupSequencer sequencer,
+            InstantSource clock) {
+        this.shards = shards;
+        this.subscriptions = subscriptions;
+        this.limiter = limiter;
+        this.sequencer = sequencer;
+        this.clock = clock;
+    }
+
+    /** Returns the shard whose leader coordinates the group. */
+    public int shardOf(String group) {
+        return shards.coordinatorShard(group).number();
+    }
+
+    /** Returns all topics, whether or not a caller may see them. */
+    public List<Topic> topics() {
+        return shards.state().topics();
+    }
+
+    public Topic requireTopic(String name) {
+        return shards.state().requireTopic(name);
+    }
+
+    public boolean leads(int shard) {
+        return shard(shard).leadership().isLeading();
+    }
+
+    /** Returns whether this node still leads the coordinator's shard, and knows of no later coordinator. */
+    public boolean isCurrent(CoordinatorEpoch coordinator) {
+        return leads(coordinator.shard()) && latestEpoch(coordinator.shard()) <= coordinator.epoch();
+    }
+
+    private long latestEpoch(int shard) {
+        return shards.all().stream()
+                .mapToLong(each -> each.state().kafkaGroups().epochOf(shard))
+                .max()
+                .orElseThrow();
+    }
+
+    /** Makes this node the shard's coordinator. From then on, {@link #records} changes only through its writes. */
+    public CompletableFuture<CoordinatorEpoch> elect(int shard) {
+        shards.all().forEach(Shard::requireKafkaLevel);
+        return shard(shard)
+                .journal()
+                .submit(new ElectCoordinatorCommand(new CoordinatorEpoch(shard, latestEpoch(shard))))
+                .thenApply(epoch -> new CoordinatorEpoch(shard, epoch));
+    }
+
+    public boolean hasRecords(int shard) {
+        return shard(shard).state().kafkaGroups().hasRecords();
+    }
+
+    /** Returns a shard's membership records in the order in which they were written. */
+    public List<MembershipRecord> records(int shard) {
+        return shard(shard).state().kafkaGroups().records();
+    }
+
+    /** Stores membership records. The caller must wait for the result before its next write, to keep their order. */
+    public CompletableFuture<Boolean> write(CoordinatorEpoch coordinator, List<MembershipRecord> records) {
+        return Attempts.of(
+                () -> shard(coordinator.shard()).journal().submit(new WriteMembershipCommand(coordinator, records)),
+                failure -> Failures.hasReason(failure, Reason.BROKER_BUSY));
+    }
+
+    private Shard shard(int number) {
+        return shards.all().get(number);
+    }
+
+    public KafkaMembers members() {
+        return subscriptions.kafkaMembers();
+    }
+
+    /**
+     * Checks that Kafka clients may use the group, and then {@linkplain KafkaMembers#admit admits} the member.
+     *
+     * @throws BrokerException {@link Reason#WRONG_ACK_MODE} or {@link Reason#LIMIT_REACHED}
+     */
+    public void admit(String group, String id, KafkaMembers.Identity identity, long sentBytes, Duration session) {
+        requireLogGroup(group);
+        limiter.requireCapacityFor(group);
+        members().admit(group, id, identity, sentBytes, session);
+        // Subscriptions also adds first and checks second, so two members that join at once cannot both stay.
+        if (hasOwnMembers(group)) {
+            members().leave(group, id, "");
+            throw unusable(group, "has members that are not Kafka clients; stop them first, or use another group");
+        }
+    }
+
+    /** Returns whether the group has members that use mq's own APIs. */
+    public boolean hasOwnMembers(String group) {
+        return subscriptions.hasOwnMembers(group);
+    }
+
+    /** Returns false for a queue group or a group with a filter, which Kafka clients cannot use. */
+    public boolean isLogGroup(String group) {
+        GroupSettings settings = shards.state().settings(group);
+        return !settings.isQueue() && settings.filter().isEmpty();
+    }
+
+    /** @throws BrokerException {@link Reason#INVALID_NAME}, or {@link Reason#WRONG_ACK_MODE} unless {@link #isLogGroup} */
+    public void requireLogGroup(String group) {
+        limiter.requireValidName(group);
+        if (!isLogGroup(group)) {
+            throw unusable(group, "is a queue group or has a filter; use another group for Kafka clients");
+        }
+    }
+
+    private static BrokerException unusable(String group, String why) {
+        return BrokerException.of(
+                Reason.WRONG_ACK_MODE, "consumer group '%s' %s".formatted(group, why), Map.of("consumer_group", group));
+    }
+
+    /** Returns an offset as this node knows it. */
+    public Optional<GroupOffset> offset(String group, PartitionId partition) {
+        return shards.state().offset(group, partition);
+    }
+
+    /** Returns all offsets of a group as this node knows them. */
+    public List<GroupOffset> offsets(String group) {
+        return shards.state().offsets(group).toList();
+    }
+
+    /** Returns a future that completes when this node knows the latest offsets of the partitions. */
+    public CompletableFuture<Void> caughtUp(Collection<PartitionId> partitions) {
+        return shards.caughtUp(partitions.stream().map(this::shardOf).distinct().toList());
+    }
+
+    /**
+     * Sets offsets, atomically within each shard. The future never fails.
+     *
+     * @return the failure of each partition whose offset may not have been set
+     */
+    public CompletableFuture<Map<PartitionId, Throwable>> setOffsets(
+            CoordinatorEpoch coordinator, String group, Collection<Offset> offsets, boolean mayRewind) {
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        Map<PartitionId, Throwable> failures = new ConcurrentHashMap<>();
+        Map<Shard, List<Offset>> byShard =
+                offsets.stream().collect(Collectors.groupingBy(each -> shardOf(each.partition())));
+        return CompletableFuture.allOf(byShard.entrySet().stream()
+                        .map(each -> submit(
+                                        each.getKey(),
+                                        new SetOffsetsCommand(coordinator, group, each.getValue(), mayRewind, now))
+                                .exceptionally(failure -> {
+                                    each.getValue().forEach(offset -> failures.put(offset.partition(), failure));
+                                    return false;
+                                }))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> failures);
+    }
+
+    private CompletableFuture<Boolean> submit(Shard shard, SetOffsetsCommand command) {
+        try {
+            return sequencer.commit(command.group(), () -> shard.journal().submit(command));
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Any shard can skip the partition of a deleted topic. */
+    private Shard shardOf(PartitionId partition) {
+        return shards.state()
+                .topic(partition.topicId())
+                .map(topic -> shards.of(topic, partition.partition()))
+                .orElse(shards.catalog());
+    }
+}

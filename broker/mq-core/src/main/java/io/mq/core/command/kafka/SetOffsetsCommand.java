@@ -1,0 +1,73 @@
+package io.mq.core.command.kafka;
+
+import io.mq.core.command.Command;
+import io.mq.core.command.CommandTraits;
+import io.mq.core.command.CommandTraits.QueueGrowth;
+import io.mq.core.command.CommandTraits.Reserve;
+import io.mq.core.command.CommandType;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Unpacker;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Commits a group's offsets in one shard by Kafka's rules: an offset may move backward, or lie beyond the partition's
+ * end. Partitions that no longer exist are skipped.
+ *
+ * @param mayRewind whether the caller may move an offset backward or delete it
+ */
+public record SetOffsetsCommand(
+        CoordinatorEpoch coordinator, String group, List<Offset> offsets, boolean mayRewind, Instant committedAt)
+        implements Command<Boolean> {
+
+    /** @param offset the next offset that the group will read; negative to delete the committed offset */
+    public record Offset(PartitionId partition, long offset, String metadata) {
+        public Offset {
+            metadata = Packer.asStored(metadata);
+        }
+    }
+
+    public SetOffsetsCommand {
+        offsets = List.copyOf(offsets);
+    }
+
+    @Override
+    public CommandType type() {
+        return CommandType.SET_KAFKA_OFFSETS;
+    }
+
+    @Override
+    public CommandTraits traits() {
+        return new CommandTraits(
+                List.of(),
+                budget -> budget.reserveOffsets(offsets.stream()
+                        .filter(each -> each.offset >= 0)
+                        .mapToLong(each -> budget.offsetGrowth(group, each.partition, each.metadata))
+                        .sum()),
+                QueueGrowth.NONE,
+                Reserve.IF_SMALL,
+                OptionalLong.empty());
+    }
+
+    @Override
+    public void pack(Packer out) {
+        coordinator.pack(out);
+        out.add(group)
+                .addAll(
+                        offsets,
+                        each -> out.add(each.partition).add(each.offset).add(each.metadata))
+                .add(mayRewind)
+                .add(committedAt.toEpochMilli());
+    }
+
+    public static SetOffsetsCommand unpack(Unpacker in) {
+        return new SetOffsetsCommand(
+                CoordinatorEpoch.unpack(in),
+                in.nextText(),
+                in.nextList(() -> new Offset(in.nextPartition(), in.nextLong(), in.nextText())),
+                in.nextFlag(),
+                Instant.ofEpochMilli(in.nextLong()));
+    }
+}

@@ -1,0 +1,222 @@
+package io.mq.core.delivery;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
+import java.util.stream.Collectors;
+
+/**
+ * The members of the Kafka groups that this node coordinates. Kafka's coordinator decides who is a member, and the
+ * listener reports its answers here. This class charges the members to the memory budget, and shows them to the rest of
+ * the broker.
+ *
+ * <p>Thread-safe.
+ */
+public final class KafkaMembers {
+
+    /** The estimated heap that a group takes in Kafka's coordinator, without its members. */
+    private static final int GROUP_BYTES = 3000;
+
+    /** The estimated heap that a member takes here and in Kafka's coordinator, without what it has sent. */
+    private static final int MEMBER_BYTES = 2000;
+
+    private static final int PARTITION_BYTES = 200;
+
+    /** Kafka's coordinator keeps a group for up to this long after its last member has left. */
+    public static final Duration EMPTY_GROUP_LIFETIME = Duration.ofMinutes(2);
+
+    /**
+     * Who a member is.
+     *
+     * @param instanceId the id of a static member; empty for a dynamic one
+     * @param client the member's network address
+     */
+    public record Identity(String instanceId, String client, MemberDescription.Origin origin, Instant joinedAt) {}
+
+    private static final class Member {
+        Identity identity;
+        long sentBytes;
+        long chargedBytes;
+        long sessionNanos;
+        long heardNanos;
+        boolean isWaiting;
+        Map<String, List<Integer>> assigned = Map.of();
+    }
+
+    private static final class Group {
+        final Map<String, Member> members = new LinkedHashMap<>();
+        long usedNanos;
+    }
+
+    private final MemoryAccount memory;
+    private final LongSupplier nanoClock;
+
+    /** Guarded by {@code this}. */
+    private final Map<String, Group> groups = new HashMap<>();
+
+    KafkaMembers(MemoryAccount memory, LongSupplier nanoClock) {
+        this.memory = memory;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Adds or updates a member whose request the coordinator has yet to answer. The member does not expire before
+     * {@link #answered} is called.
+     *
+     * @param sentBytes the heap that the coordinator needs for the member's subscription and ids
+     * @throws BrokerException {@link Reason#LIMIT_REACHED} if the member does not fit into the memory budget
+     */
+    public synchronized void admit(String name, String id, Identity identity, long sentBytes, Duration session) {
+        Group group = groups.get(name);
+        Member member = group == null ? null : group.members.get(id);
+        long held = member == null ? 0 : member.sentBytes;
+        long growth = Math.max(0, sentBytes - held) + (member == null ? MEMBER_BYTES : 0);
+        ReaderMemory.acquire(memory, growth + (group == null ? GROUP_BYTES : 0));
+        if (member == null) {
+            member = new Member();
+            member.identity = identity;
+            groups.computeIfAbsent(name, absent -> new Group()).members.put(id, member);
+        }
+        member.sentBytes = Math.max(held, sentBytes);
+        member.chargedBytes += growth;
+        member.sessionNanos = session.toNanos();
+        member.isWaiting = true;
+    }
+
+    /** Starts the session timeout of an admitted member, under the id that the coordinator has given it. */
+    public synchronized void answered(String name, String id, String givenId) {
+        Member member = find(name, id);
+        if (member == null) {
+            return;
+        }
+        Map<String, Member> members = groups.get(name).members;
+        if (!givenId.equals(id)) {
+            members.remove(id);
+            leave(name, givenId, member.identity.instanceId());
+            members.put(givenId, member);
+        }
+        member.isWaiting = false;
+        member.heardNanos = nanoClock.getAsLong();
+    }
+
+    /** Renews a member's session, and returns whether the member is known. */
+    public synchronized boolean renew(String name, String id) {
+        Member member = find(name, id);
+        if (member != null) {
+            member.heardNanos = nanoClock.getAsLong();
+        }
+        return member != null;
+    }
+
+    /** Records the partitions of a member, by topic. They cannot be refused, because the member already has them. */
+    public synchronized void assign(String name, String id, Map<String, List<Integer>> partitions) {
+        Member member = find(name, id);
+        if (member != null) {
+            long growth = bytesOf(partitions) - bytesOf(member.assigned);
+            memory.charge(Math.max(0, growth));
+            memory.release(Math.max(0, -growth));
+            member.chargedBytes += growth;
+            member.assigned = partitions;
+        }
+    }
+
+    private static long bytesOf(Map<String, List<Integer>> partitions) {
+        return partitions.values().stream().mapToLong(List::size).sum() * PARTITION_BYTES;
+    }
+
+    /** Removes the member with this id, and the static member with this instance id unless that is empty. */
+    public synchronized void leave(String name, String id, String instanceId) {
+        Group group = groups.get(name);
+        if (group != null) {
+            remove(
+                    group,
+                    each -> each.getKey().equals(id)
+                            || (!instanceId.isEmpty()
+                                    && each.getValue().identity.instanceId().equals(instanceId)));
+        }
+    }
+
+    /** Removes the members whose sessions have ended. Must be called regularly. */
+    public synchronized void expire() {
+        long now = nanoClock.getAsLong();
+        for (Group group : groups.values()) {
+            remove(
+                    group,
+                    each -> !each.getValue().isWaiting
+                            && now - each.getValue().heardNanos > each.getValue().sessionNanos);
+        }
+        forget(name -> groups.get(name).members.isEmpty()
+                && now - groups.get(name).usedNanos > EMPTY_GROUP_LIFETIME.toNanos());
+    }
+
+    /** Removes groups that the coordinator no longer has. */
+    public synchronized void forget(Predicate<String> isGone) {
+        for (String name : groups.keySet().stream().filter(isGone).toList()) {
+            remove(groups.remove(name), each -> true);
+            memory.release(GROUP_BYTES);
+        }
+    }
+
+    private void remove(Group group, Predicate<Map.Entry<String, Member>> isRemoved) {
+        group.members.entrySet().removeIf(each -> {
+            if (!isRemoved.test(each)) {
+                return false;
+            }
+            memory.release(each.getValue().chargedBytes);
+            group.usedNanos = nanoClock.getAsLong();
+            return true;
+        });
+    }
+
+    private Member find(String name, String id) {
+        Group group = groups.get(name);
+        return group == null ? null : group.members.get(id);
+    }
+
+    public synchronized boolean hasMembers(String name) {
+        return groups.containsKey(name) && !groups.get(name).members.isEmpty();
+    }
+
+    synchronized Set<String> groupsWithMembers() {
+        return groups.keySet().stream().filter(this::hasMembers).collect(Collectors.toSet());
+    }
+
+    /**
+     * Describes each member once for each of its topics, or once with an empty topic if it has no partitions.
+     *
+     * @param position gives the position in a topic's partition. Kafka's consumers report only what they commit
+     */
+    synchronized List<MemberDescription> describe(String name, ToLongBiFunction<String, Integer> position) {
+        List<MemberDescription> described = new ArrayList<>();
+        groups.getOrDefault(name, new Group()).members.forEach((id, member) -> {
+            Identity who = member.identity;
+            Map<String, List<Integer>> assigned = member.assigned.isEmpty() ? Map.of("", List.of()) : member.assigned;
+            assigned.forEach((topic, partitions) -> {
+                Map<Integer, Long> positions = new TreeMap<>();
+                partitions.forEach(partition -> positions.put(partition, position.applyAsLong(topic, partition)));
+                described.add(new MemberDescription(id, who.client(), topic, who.joinedAt(), positions, who.origin()));
+            });
+        });
+        return described;
+    }
+
+    /** Returns the error for an operation that Kafka's consumers would not notice. */
+    public static BrokerException connected(String name, String refused) {
+        return BrokerException.of(
+                Reason.GROUP_HAS_MEMBERS,
+                "consumer group '%s' has Kafka clients as members; stop them before you %s".formatted(name, refused),
+                Map.of("consumer_group", name));
+    }
+}

@@ -1,0 +1,130 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.state.group.GroupOffset;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * One caller's permissions for Kafka's group requests. A Kafka request names many groups or topics and gets a result
+ * for each, so the listener calls the checks one by one.
+ *
+ * <p>Thread-safe.
+ */
+public final class KafkaGroupSession {
+
+    private final Session session;
+    private final Authorizer authorizer;
+    private final Broker broker;
+    private final KafkaGroups groups;
+
+    public KafkaGroupSession(Session session, Broker broker) {
+        this.session = session;
+        this.authorizer = session.authorizer();
+        this.broker = broker;
+        this.groups = broker.groups().kafka();
+    }
+
+    /** Checks that the caller may join the group, and commit its offsets. */
+    public void requireMember(String group) {
+        authorizer.require(Operation.CONSUME, Kind.GROUP, group);
+        broker.groups().requireValidName(group);
+    }
+
+    public void requireVisible(String group) {
+        authorizer.requireVisible(Kind.GROUP, group);
+        broker.groups().requireValidName(group);
+    }
+
+    public void requireDeletable(String group) {
+        authorizer.require(Operation.DELETE, Kind.GROUP, group);
+        broker.groups().requireValidName(group);
+    }
+
+    public boolean seesGroup(String group) {
+        return authorizer.sees(Kind.GROUP, group);
+    }
+
+    public boolean seesTopic(String topic) {
+        return authorizer.sees(Kind.TOPIC, topic);
+    }
+
+    /** Returns a topic that is visible to the caller. */
+    public Topic visibleTopic(String name) {
+        authorizer.requireVisible(Kind.TOPIC, name);
+        return groups.requireTopic(name);
+    }
+
+    /** Returns a topic in which the caller may commit the group's offsets. */
+    public Topic committedTopic(String group, String name) {
+        session.requireCommitter(group, name);
+        return groups.requireTopic(name);
+    }
+
+    /**
+     * Commits offsets in topics that {@link #committedTopic} has returned. Kafka's consumers rewind in normal operation,
+     * so a member may move offsets backward unless a rule denies it {@code seek}. Anyone else needs that permission.
+     *
+     * @return see {@link KafkaGroups#setOffsets}
+     */
+    public CompletableFuture<Map<PartitionId, Throwable>> commit(
+            CoordinatorEpoch coordinator, String group, Collection<Offset> offsets, boolean isMember) {
+        boolean mayRewind = isMember
+                ? !authorizer.isDenied(Operation.SEEK, Kind.GROUP, group)
+                : authorizer.allows(Operation.SEEK, Kind.GROUP, group);
+        Supplier<CompletableFuture<Map<PartitionId, Throwable>>> commit =
+                () -> groups.setOffsets(coordinator, group, offsets, mayRewind);
+        if (offsets.stream().noneMatch(each -> rewinds(group, each)) || (isMember && mayRewind)) {
+            return commit.get();
+        }
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        return audited(Operation.SEEK, group, commit);
+    }
+
+    private boolean rewinds(String group, Offset wanted) {
+        return wanted.offset()
+                < groups.offset(group, wanted.partition())
+                        .map(GroupOffset::offset)
+                        .orElse(Long.MIN_VALUE);
+    }
+
+    /** Deletes offsets in topics that {@link #visibleTopic} has returned. */
+    public CompletableFuture<Map<PartitionId, Throwable>> deleteOffsets(
+            CoordinatorEpoch coordinator, String group, Collection<PartitionId> partitions) {
+        requireDeletable(group);
+        return audited(
+                Operation.SEEK,
+                group,
+                () -> groups.setOffsets(
+                        coordinator,
+                        group,
+                        partitions.stream()
+                                .map(each -> new Offset(each, -1, ""))
+                                .toList(),
+                        true));
+    }
+
+    /** Runs the deletion of a group if the caller may delete it, and records it in the audit log. */
+    public <T> CompletableFuture<T> delete(String group, Supplier<CompletableFuture<T>> deletion) {
+        return session.deleteGroup(group, deletion);
+    }
+
+    private <T> CompletableFuture<T> audited(Operation operation, String group, Supplier<CompletableFuture<T>> change) {
+        return session.trail()
+                .change(
+                        authorizer.caller().name(),
+                        operation.toString(),
+                        Resource.group(group).toString(),
+                        change);
+    }
+}

@@ -1,0 +1,219 @@
+package io.mq.core.state.kafka;
+
+import static io.mq.core.state.table.ColumnType.BYTES;
+import static io.mq.core.state.table.ColumnType.LONG;
+import static io.mq.core.state.table.ColumnType.TEXT;
+
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.TableChanges;
+import io.mq.core.state.topic.Catalog;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A shard's part of Kafka's groups: the membership records of its own coordinator, and the latest epoch that it has
+ * seen of each shard's coordinator. Committed offsets are stored like those of any other group.
+ *
+ * <p>Modified only by the state machine thread; any thread may read.
+ */
+public final class KafkaGroupState implements StatePart {
+
+    public static final StateTable<String, MembershipRecord> MEMBERSHIP = StateTable.<String, MembershipRecord>named(
+                    "kafka_membership", 12, 16)
+            .key("record_key", TEXT, key -> key)
+            .value("record_position", LONG, MembershipRecord::position)
+            .value("content", BYTES, KafkaGroupState::contentOf)
+            .readKeyedBy(
+                    MembershipRecord::key,
+                    row -> new MembershipRecord(row.nextText(), row.nextLong(), ByteBuffer.wrap(row.nextBytes())));
+
+    /** The prefix of the epochs in {@link FeatureLevel#NUMBERS}. The shard's number follows. */
+    private static final String EPOCH = "kafka_coordinator/";
+
+    /** The estimated heap cost of a record, excluding its content. */
+    private static final int RECORD_BYTES = 250;
+
+    private final FeatureLevel numbers;
+    private final Catalog catalog;
+    private final Logs logs;
+    private final GroupOffsets offsets;
+    private final Backlogs backlogs;
+
+    private final Map<String, Long> epochs = new ConcurrentHashMap<>();
+    private final Map<String, MembershipRecord> byKey = new ConcurrentHashMap<>();
+    private final TableChanges<String, MembershipRecord> changes = new TableChanges<>();
+    private final AtomicLong heapBytes = new AtomicLong();
+
+    public KafkaGroupState(FeatureLevel numbers, Catalog catalog, Logs logs, GroupOffsets offsets, Backlogs backlogs) {
+        this.numbers = numbers;
+        this.catalog = catalog;
+        this.logs = logs;
+        this.offsets = offsets;
+        this.backlogs = backlogs;
+    }
+
+    private static byte[] contentOf(MembershipRecord record) {
+        byte[] bytes = new byte[record.content().remaining()];
+        record.content().duplicate().get(bytes);
+        return bytes;
+    }
+
+    /** Returns the latest epoch that this shard has seen of the given shard's coordinator, or 0. */
+    public long epochOf(int shard) {
+        return epochs.getOrDefault(EPOCH + shard, 0L);
+    }
+
+    /** Returns the membership records in the order in which they were written. */
+    public List<MembershipRecord> records() {
+        return byKey.values().stream()
+                .sorted(Comparator.comparingLong(MembershipRecord::position))
+                .toList();
+    }
+
+    public boolean hasRecords() {
+        return !byKey.isEmpty();
+    }
+
+    public long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private static long heapBytes(MembershipRecord record) {
+        return record == null ? 0 : RECORD_BYTES + record.content().remaining();
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(ElectCoordinatorCommand.class, this::elect)
+                .on(WriteMembershipCommand.class, this::write)
+                .on(SetOffsetsCommand.class, this::setOffsets);
+    }
+
+    private long elect(ElectCoordinatorCommand command) {
+        int shard = command.after().shard();
+        long epoch = Math.max(epochOf(shard), command.after().epoch()) + 1;
+        admit(new CoordinatorEpoch(shard, epoch));
+        return epoch;
+    }
+
+    private void admit(CoordinatorEpoch coordinator) {
+        long latest = epochOf(coordinator.shard());
+        if (coordinator.epoch() < latest) {
+            throw BrokerException.of(
+                    Reason.COMMIT_FENCED, "another node has become the group's coordinator; send the request there");
+        }
+        if (coordinator.epoch() > latest) {
+            epochs.put(EPOCH + coordinator.shard(), coordinator.epoch());
+            numbers.putNumber(EPOCH + coordinator.shard(), coordinator.epoch());
+        }
+    }
+
+    private boolean write(WriteMembershipCommand command) {
+        admit(command.coordinator());
+        for (MembershipRecord record : command.records()) {
+            if (record.content().hasRemaining()) {
+                put(record);
+                changes.put(record.key(), record);
+            } else if (byKey.containsKey(record.key())) {
+                heapBytes.addAndGet(-heapBytes(byKey.remove(record.key())));
+                changes.remove(record.key());
+            }
+        }
+        return true;
+    }
+
+    private void put(MembershipRecord record) {
+        heapBytes.addAndGet(heapBytes(record) - heapBytes(byKey.put(record.key(), record)));
+    }
+
+    private boolean setOffsets(SetOffsetsCommand command) {
+        List<Offset> existing = command.offsets().stream()
+                .filter(each -> logs.find(each.partition()).isPresent())
+                .toList();
+        existing.forEach(each -> requireSettable(command, each));
+        admit(command.coordinator());
+        for (Offset each : existing) {
+            offsets.set(new GroupOffset(
+                    command.group(), each.partition(), each.offset(), each.metadata(), command.committedAt()));
+        }
+        return true;
+    }
+
+    private void requireSettable(SetOffsetsCommand command, Offset wanted) {
+        String group = command.group();
+        if (backlogs.findStored(new QueueId(group, wanted.partition())).isPresent()) {
+            throw BrokerException.of(
+                    Reason.WRONG_ACK_MODE,
+                    "consumer group '%s' is a queue group; use another group for Kafka clients".formatted(group));
+        }
+        boolean rewinds = offsets.find(group, wanted.partition())
+                .filter(present -> wanted.offset() < present.offset())
+                .isPresent();
+        if (rewinds && !command.mayRewind()) {
+            throw BrokerException.of(
+                    Reason.PERMISSION_DENIED,
+                    "moving an offset of group '%s' backward needs the permission to seek the group".formatted(group));
+        }
+        Topic topic = catalog.require(wanted.partition().topicId());
+        long end = logs.require(wanted.partition()).state().end();
+        // Messages that arrive below such an offset would be deleted before anyone has read them.
+        if (wanted.offset() > end
+                && topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)) {
+            throw BrokerException.of(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    "topic '%s' deletes settled messages, so a committed offset can be at most its end offset, %d"
+                            .formatted(topic.name(), end));
+        }
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // The coordinator itself reassigns the partitions of a deleted topic.
+    }
+
+    @Override
+    public void load(StateImage image) {
+        image.rows(MEMBERSHIP).values().forEach(this::put);
+        image.rows(FeatureLevel.NUMBERS).forEach((name, number) -> {
+            if (name.startsWith(EPOCH)) {
+                epochs.put(name, number);
+            }
+        });
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(MEMBERSHIP, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        byKey.clear();
+        epochs.clear();
+        heapBytes.set(0);
+    }
+}
