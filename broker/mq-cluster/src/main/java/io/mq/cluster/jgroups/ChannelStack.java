@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.XmlConfigurator;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.pbcast.GMS;
-import org.jgroups.util.TLSClientAuth;
 
 /**
  * Builds a node's JGroups channel from the built-in protocol stack in {@code server-config/jgroups}, or from a
@@ -42,9 +42,7 @@ final class ChannelStack {
         if (membership != null) {
             membership.setMembershipChangePolicy(new LargestViewFirst());
         }
-        if (config.certificates().isPresent()) {
-            encrypt(channel, config.certificates().get());
-        }
+        setSockets(channel, config.certificates());
         return channel;
     }
 
@@ -133,26 +131,17 @@ final class ChannelStack {
                         .collect(Collectors.joining(",")));
     }
 
-    /**
-     * Enables TLS on the channel. This is done in code rather than in the stack's XML, because the XML may be displayed
-     * and must not contain secrets.
-     */
-    private static void encrypt(JChannel channel, LiveCertificates certificates) throws IOException {
+    /** TLS is enabled in code rather than in the stack's XML, because the XML may be displayed and must hold no secrets. */
+    private static void setSockets(JChannel channel, Optional<LiveCertificates> certificates) {
         TCP transport = channel.getProtocolStack().findProtocol(TCP.class);
-        if (transport == null) {
+        if (transport != null) {
+            transport.setSocketFactory(new PeerSockets(certificates, PeerSockets.HANDSHAKE_TIMEOUT));
+            // JGroups would replace the factory if the stack enabled its own TLS.
+            certificates.ifPresent(own -> transport.tls().enabled(false));
+        } else if (certificates.isPresent()) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION,
                     "mq.cluster.tls.keystore is set, but the stack in mq.cluster.stack has no TCP, which TLS requires; use TCP as its transport");
         }
-        if (certificates.stage().acceptsPlaintext()) {
-            transport.setSocketFactory(new MixedSockets(certificates));
-            return;
-        }
-        transport
-                .tls()
-                .enabled(true)
-                .setSSLContext(certificates.context())
-                .setProtocols(new String[] {"TLSv1.3"})
-                .setClientAuth(TLSClientAuth.NEED);
     }
 }
