@@ -6,6 +6,7 @@ import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.kafka.KafkaLogs;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
@@ -68,6 +69,7 @@ public final class Broker implements Closeable {
     private final Publisher publisher;
     private final BatchPublisher batchPublisher;
     private final MessageFetcher reader;
+    private final KafkaLogs kafkaLogs;
     private final Searches searches;
     private final Sampler sampler;
     private final Clients clients;
@@ -99,6 +101,7 @@ public final class Broker implements Closeable {
             Publisher publisher,
             BatchPublisher batchPublisher,
             MessageFetcher reader,
+            KafkaLogs kafkaLogs,
             Searches searches,
             Sampler sampler,
             Clients clients,
@@ -125,6 +128,7 @@ public final class Broker implements Closeable {
         this.publisher = publisher;
         this.batchPublisher = batchPublisher;
         this.reader = reader;
+        this.kafkaLogs = kafkaLogs;
         this.searches = searches;
         this.sampler = sampler;
         this.clients = clients;
@@ -182,6 +186,10 @@ public final class Broker implements Closeable {
 
     public MessageFetcher reader() {
         return reader;
+    }
+
+    public KafkaLogs kafkaLogs() {
+        return kafkaLogs;
     }
 
     public Searches searches() {
@@ -311,6 +319,7 @@ public final class Broker implements Closeable {
         connections.drain();
         membership.ifPresent(NodeMembership::drain);
         reader.drain();
+        kafkaLogs.drain();
         searches.drain();
         consumers.drain();
         queues.dispatchers()

@@ -18,6 +18,7 @@ import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.PartitionAssigner;
 import io.mq.core.broker.group.StallDetector;
+import io.mq.core.broker.kafka.KafkaLogs;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.metrics.CountingListener;
 import io.mq.core.broker.metrics.TrafficCounters;
@@ -559,6 +560,7 @@ final class BrokerAssembly {
                 publisher,
                 batchPublisher,
                 new MessageFetcher(shards, delivery),
+                new KafkaLogs(shards, delivery, config.limits()),
                 new Searches(
                         shards.state(),
                         delivery,

@@ -219,6 +219,11 @@ public final class Session {
         return new ScheduleSession(this, broker);
     }
 
+    /** Returns a view for one request of a Kafka client. */
+    public KafkaRecordSession kafkaRecords() {
+        return new KafkaRecordSession(this, broker);
+    }
+
     public WatchSession watch() {
         return new WatchSession(this, broker);
     }

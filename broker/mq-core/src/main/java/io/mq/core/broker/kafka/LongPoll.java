@@ -1,0 +1,224 @@
+package io.mq.core.broker.kafka;
+
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.error.BrokerException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves one fetch from several partitions. It waits, without a thread or memory, until enough bytes are available or
+ * the wait time has passed. It then reads each partition once, which is a <em>round</em>. A round that finds only
+ * expired records, or only segments that must be downloaded, is followed by another round or another wait.
+ *
+ * <p>The steps run one after another on the delivery threads. Any thread may call {@link #end}.
+ */
+final class LongPoll {
+
+    /** A longer wait would keep a client on a deposed leader or a deleted topic, because neither wakes the poll. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    /**
+     * How long after its wait time a fetch goes on skipping a gap. Some clients ignore a response that only reports a
+     * gap, and would skip its beginning for ever. The limit is well below the clients' request timeouts.
+     */
+    private static final Duration SKIP_MAX = Duration.ofSeconds(10);
+
+    /** The most bytes per partition and response, which is also the clients' default. */
+    private static final int PARTITION_BYTES_MAX = 1 << 20;
+
+    /** Partitions share the response equally, but a smaller part would cost more to read than it returns. */
+    private static final int PARTITION_SHARE_MIN = 128 << 10;
+
+    private final DeliveryContext context;
+    private final FetchRequest request;
+    private final List<PartitionFetch> partitions;
+    private final FetchOutput output;
+    private final long deadlineNanos;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    /** The partitions that the current round has yet to read. */
+    private final Queue<PartitionFetch> unread = new ArrayDeque<>();
+
+    private int usedBytes;
+    private long usedRecords;
+
+    /** The memory that is reserved beyond {@link #usedBytes}. */
+    private long spareBytes;
+
+    /** The memory that the response's first record needs, if it was not available. Otherwise 0. */
+    private int lackingBytes;
+
+    private volatile boolean isEnding;
+
+    /** Completing this future ends the current wait for records. */
+    private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+
+    LongPoll(DeliveryContext context, FetchRequest request, FetchOutput output) {
+        this.context = context;
+        this.request = request;
+        this.partitions = request.partitions();
+        this.output = output;
+        this.deadlineNanos =
+                context.nanoClock().getAsLong() + Math.min(request.waitMax().toNanos(), WAIT_MAX.toNanos());
+    }
+
+    CompletableFuture<Void> start() {
+        after(
+                CompletableFuture.allOf(
+                        partitions.stream().map(PartitionFetch::opened).toArray(CompletableFuture[]::new)),
+                this::poll);
+        return done;
+    }
+
+    /** Completes the fetch soon, with the records that it has. */
+    void end() {
+        isEnding = true;
+        wake.complete(null);
+    }
+
+    private void after(CompletableFuture<Void> event, Runnable step) {
+        long backlog =
+                partitions.stream().mapToLong(PartitionFetch::backlog).max().orElse(0);
+        var unused = event.thenRunAsync(step, task -> context.execute(backlog, task))
+                .exceptionally(failure -> {
+                    done.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    private void poll() {
+        partitions.forEach(PartitionFetch::refresh);
+        long remainingNanos = deadlineNanos - context.nanoClock().getAsLong();
+        boolean isDue = remainingNanos <= 0 || request.bytesMin() <= 0 || hasUrgentFailure();
+        partitions.stream().filter(PartitionFetch::isReadable).forEach(unread::add);
+        if (isEnding || remainingNanos < -SKIP_MAX.toNanos() || (isDue && unread.isEmpty())) {
+            done.complete(null);
+        } else if (isDue || hasEnoughBytes()) {
+            read();
+        } else {
+            unread.clear();
+            await(remainingNanos);
+        }
+    }
+
+    private boolean hasUrgentFailure() {
+        return partitions.stream().anyMatch(PartitionFetch::hasUrgentFailure);
+    }
+
+    private boolean hasEnoughBytes() {
+        long missing = request.bytesMin();
+        for (PartitionFetch partition : unread) {
+            try {
+                missing -= partition.availableBytes(missing);
+            } catch (BrokerException e) {
+                // The round meets the same failure, and reports it.
+                return true;
+            }
+            if (missing <= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void await(long nanos) {
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        Runnable waiter = () -> woken.complete(null);
+        wake = woken;
+        partitions.forEach(partition -> partition.watch(waiter));
+        if (isEnding) {
+            waiter.run();
+        }
+        after(woken.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS), () -> {
+            partitions.forEach(partition -> partition.unwatch(waiter));
+            poll();
+        });
+    }
+
+    private void read() {
+        long examinedBytes = 0;
+        while (!unread.isEmpty() && !isEnding && hasRoom()) {
+            if (examinedBytes >= RecordScan.TASK_BYTES) {
+                after(CompletableFuture.completedFuture(null), this::read);
+                return;
+            }
+            PartitionFetch partition = unread.element();
+            int limit = limitOf(partition);
+            int needed = Math.max(limit, lackingBytes);
+            lackingBytes = 0;
+            if (!trySpare(needed)) {
+                if (usedBytes == 0) {
+                    awaitMemory(needed);
+                    return;
+                }
+                break;
+            }
+            examinedBytes += partition.read(
+                    limit, request.recordsMax() - usedRecords, bytes -> allowsFirst(partition, bytes), output);
+            usedBytes += partition.sizeInBytes();
+            spareBytes -= Math.min(spareBytes, partition.sizeInBytes());
+            usedRecords += partition.count();
+            if (lackingBytes == 0) {
+                unread.remove();
+            }
+        }
+        endRound();
+    }
+
+    private boolean hasRoom() {
+        return usedBytes == 0 || (usedBytes < request.bytesMax() && usedRecords < request.recordsMax());
+    }
+
+    private int limitOf(PartitionFetch partition) {
+        int remaining = request.bytesMax() - usedBytes;
+        int share = Math.min(remaining, Math.max(PARTITION_SHARE_MIN, remaining / unread.size()));
+        return Math.max(1, Math.min(share, Math.min(partition.bytesMax, PARTITION_BYTES_MAX)));
+    }
+
+    /** A partition's first record may exceed its share. The response's first record may exceed every limit. */
+    private boolean allowsFirst(PartitionFetch partition, int bytes) {
+        if (usedBytes > 0) {
+            return bytes <= Math.min(partition.bytesMax, request.bytesMax() - usedBytes) && trySpare(bytes);
+        }
+        lackingBytes = trySpare(bytes) ? 0 : bytes;
+        return lackingBytes == 0;
+    }
+
+    /** Reserves memory so that at least this many bytes are spare. */
+    private boolean trySpare(int bytes) {
+        if (bytes > spareBytes && !output.tryReserve(bytes - spareBytes)) {
+            return false;
+        }
+        spareBytes = Math.max(spareBytes, bytes);
+        return true;
+    }
+
+    /** Waits while holding no memory, so that fetches cannot wait for each other. */
+    private void awaitMemory(int bytes) {
+        releaseSpare();
+        after(output.reserve(bytes), () -> {
+            spareBytes = bytes;
+            read();
+        });
+    }
+
+    private void releaseSpare() {
+        output.release(spareBytes);
+        spareBytes = 0;
+    }
+
+    private void endRound() {
+        unread.clear();
+        releaseSpare();
+        if (usedBytes > 0 || hasUrgentFailure()) {
+            partitions.forEach(PartitionFetch::delivered);
+            done.complete(null);
+        } else {
+            after(CompletableFuture.completedFuture(null), this::poll);
+        }
+    }
+}

@@ -1,0 +1,307 @@
+package io.mq.core.broker.kafka;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DownloadWaits;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
+import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.SegmentNotCachedException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+
+/** One partition of a fetch, and then its result. It is used by one thread at a time. */
+public final class PartitionFetch {
+
+    /** The size of the smallest record in Kafka's format. */
+    private static final int RECORD_BYTES_MIN = 7;
+
+    private final String topic;
+    private final int number;
+    private final long offset;
+    final int bytesMax;
+
+    private KafkaLogs logs;
+    private Shards shards;
+    private DeliveryContext context;
+
+    /** Null until the partition has been looked up. */
+    private LedPartition partition;
+
+    /** Completes when the log is known to be recent enough to decide whether the offset is out of range. */
+    private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+
+    /** The log's end offset at the last {@link #refresh}. */
+    private long seenEnd;
+
+    private long nextOffset;
+
+    /** The size of the batches from {@link #nextOffset} to {@link #countedOffset}. */
+    private long countedBytes;
+
+    private long countedOffset;
+
+    /** Null unless the last read needed a download. */
+    private SegmentNotCachedException miss;
+
+    /** Completes when the read may be repeated. Null until the fetch waits for {@link #miss}. */
+    private CompletableFuture<Void> download;
+
+    private ByteBuffer records;
+    private int count;
+    private long oldestAppendMillis;
+    private BrokerException failure;
+
+    /** @param bytesMax the maximum size of this partition's records, unless the response's first record is larger */
+    public PartitionFetch(String topic, int number, long offset, int bytesMax) {
+        this.topic = topic;
+        this.number = number;
+        this.offset = offset;
+        this.bytesMax = bytesMax;
+        this.nextOffset = offset;
+        this.countedOffset = offset;
+    }
+
+    public String topic() {
+        return topic;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public Optional<BrokerException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    public Optional<ByteBuffer> records() {
+        return Optional.ofNullable(records);
+    }
+
+    /** Returns the number of records. */
+    public int count() {
+        return count;
+    }
+
+    public int sizeInBytes() {
+        return records == null ? 0 : records.remaining();
+    }
+
+    /** Returns the offset at which to continue, if the fetch found no record but skipped some offsets. */
+    public Optional<Long> endOfGap() {
+        return records == null && nextOffset > offset ? Optional.of(nextOffset) : Optional.empty();
+    }
+
+    /** Returns the log's start offset. Valid only without a failure. */
+    public long start() {
+        return partition.log.start();
+    }
+
+    /** Returns the log's end offset. Valid only without a failure. */
+    public long end() {
+        return partition.log.end();
+    }
+
+    /** Replaces the result with an error. */
+    public void fail(BrokerException reason) {
+        failure = reason;
+        records = null;
+        count = 0;
+    }
+
+    void open(KafkaLogs kafkaLogs, Shards allShards, DeliveryContext delivery) {
+        logs = kafkaLogs;
+        shards = allShards;
+        context = delivery;
+        refresh();
+        // The error makes a consumer reset its position, so a deposed leader with a stale log must not report it.
+        if (failure == null && offset > seenEnd) {
+            barrier = shards.caughtUp(partition.topic(), number);
+        }
+    }
+
+    /** Returns a future that completes when the partition may be read, and never fails. */
+    CompletableFuture<Void> opened() {
+        return barrier.exceptionally(cause -> {
+            fail(Failures.toBrokerException(cause, "the read barrier failed"));
+            return null;
+        });
+    }
+
+    /** Notices new records, a finished download, a deletion and a change of leader. */
+    void refresh() {
+        if (failure != null) {
+            return;
+        }
+        try {
+            LedPartition current = logs.require(topic, number);
+            if (partition != null && !partition.id.equals(current.id)) {
+                throw BrokerException.topicDeleted(topic);
+            }
+            partition = current;
+            seenEnd = current.log.end();
+        } catch (BrokerException e) {
+            fail(e);
+        }
+        if (download != null && download.isDone()) {
+            miss = null;
+            download = null;
+        }
+    }
+
+    /** Returns whether a read would find a record, a gap or an offset that is out of range. */
+    boolean isReadable() {
+        return failure == null && miss == null && nextOffset != seenEnd;
+    }
+
+    /**
+     * Returns whether the client must react to the failure. It would repeat the fetch at once after unreadable data, so
+     * that error waits for the fetch's wait time.
+     */
+    boolean hasUrgentFailure() {
+        return failure != null && failure.reason() != Reason.CORRUPT_DATA && failure.reason() != Reason.INTERNAL;
+    }
+
+    /** Runs {@code waiter} when the partition may have changed since the last {@link #refresh}. */
+    void watch(Runnable waiter) {
+        if (failure != null) {
+            return;
+        }
+        if (miss != null) {
+            download = download == null ? DownloadWaits.untilNextAttempt(miss) : download;
+            var unused = download.thenRun(waiter);
+            return;
+        }
+        context.waiters().add(partition.id, waiter);
+        if (partition.log.end() != seenEnd) {
+            waiter.run();
+        }
+    }
+
+    void unwatch(Runnable waiter) {
+        if (partition != null) {
+            context.waiters().remove(partition.id, waiter);
+        }
+    }
+
+    long backlog() {
+        return isReadable() ? Math.max(0, seenEnd - nextOffset) : 0;
+    }
+
+    /**
+     * Estimates how many bytes a read would return, and stops counting at {@code enough}. Nothing is kept, so that a
+     * fetch that waits for more holds no memory. If the batches cannot be counted, a read has to find out why.
+     */
+    long availableBytes(long enough) {
+        if (nextOffset > seenEnd || (seenEnd - nextOffset) * RECORD_BYTES_MIN >= enough) {
+            return enough;
+        }
+        PartitionId id = partition.id;
+        LogReader reader = context.readers().of(id, partition.log, context.readBuffers(), context.decryptionBuffers());
+        while (countedOffset < seenEnd && countedBytes < enough) {
+            if (!(reader.read(countedOffset, RecordScan.READ_BYTES, LargeBatches.WHOLE)
+                            instanceof ReadResult.Found<LogSlice> found)
+                    || found.value().isEmpty()) {
+                return enough;
+            }
+            for (RecordBatch batch : found.value().batches()) {
+                long unread = batch.nextOffset() - countedOffset;
+                countedBytes += batch.uncompressedSize() * unread / (batch.nextOffset() - batch.baseOffset());
+                countedOffset = batch.nextOffset();
+            }
+        }
+        return countedBytes;
+    }
+
+    /**
+     * Reads and encodes records, or skips part of a gap.
+     *
+     * @param allowsFirst decides on a first record that needs more than {@code bytesLimit}, given the bytes that it needs
+     * @return the number of bytes examined
+     */
+    long read(int bytesLimit, long recordsMax, IntPredicate allowsFirst, FetchOutput output) {
+        RecordScan scan = new RecordScan(shards.state(), context, partition, nextOffset);
+        Collector collector = new Collector(bytesLimit, recordsMax, allowsFirst, output);
+        try {
+            ReadResult<Boolean> read;
+            do {
+                read = scan.advance(bytesLimit - collector.sizeInBytes(), collector);
+            } while (read instanceof ReadResult.Found<Boolean> more
+                    && more.value()
+                    && collector.sizeInBytes() < bytesLimit
+                    && scan.examinedBytes() - collector.sizeInBytes() < RecordScan.TASK_BYTES);
+            // After some records, an obstacle is left to the client's next fetch.
+            miss = read.findDownload().orElse(null);
+            if (count == 0 && miss == null) {
+                var unused = read.orThrow();
+            }
+        } catch (BrokerException e) {
+            failure = count == 0 ? e : null;
+        }
+        nextOffset = scan.nextOffset();
+        countedOffset = nextOffset;
+        countedBytes = 0;
+        records = count == 0 ? null : collector.encoder.finish(nextOffset);
+        return scan.examinedBytes();
+    }
+
+    /** Counts the records in the metrics. */
+    void delivered() {
+        if (count > 0) {
+            long delayMillis = Math.max(0, context.clock().millis() - oldestAppendMillis);
+            context.listener().delivered(partition.topic(), count, sizeInBytes(), delayMillis);
+        }
+    }
+
+    private final class Collector implements RecordScan.Visitor {
+
+        private final int bytesLimit;
+        private final long recordsMax;
+        private final IntPredicate allowsFirst;
+        private final FetchOutput output;
+
+        /** Null until a record is found. */
+        private FetchOutput.Encoder encoder;
+
+        Collector(int bytesLimit, long recordsMax, IntPredicate allowsFirst, FetchOutput output) {
+            this.bytesLimit = bytesLimit;
+            this.recordsMax = recordsMax;
+            this.allowsFirst = allowsFirst;
+            this.output = output;
+        }
+
+        int sizeInBytes() {
+            return count == 0 ? 0 : encoder.sizeInBytes();
+        }
+
+        /** A batch that does not fit is left to the next fetch, which would otherwise decompress it again. */
+        @Override
+        public boolean enters(RecordBatch batch) {
+            return count == 0 || batch.uncompressedSize() <= bytesLimit - sizeInBytes();
+        }
+
+        @Override
+        public boolean visit(RecordBatch batch, OffsetRecord record) {
+            int bytes = sizeInBytes() + record.encoded().remaining() + FetchOutput.RECORD_OVERHEAD_BYTES;
+            if (count == recordsMax || (bytes > bytesLimit && (count > 0 || !allowsFirst.test(bytes)))) {
+                return false;
+            }
+            if (count == 0) {
+                encoder = output.encoder(partition.topic(), Math.max(bytes, bytesLimit));
+                oldestAppendMillis = batch.appendTimeMillis();
+            }
+            encoder.add(record.offset(), batch.appendTimeMillis(), record.encoded());
+            count++;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.mq.core.broker.kafka;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordBatch;
+import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.delivery.DeliveryFilter;
+import io.mq.core.read.BatchRecords;
+import io.mq.core.read.LargeBatches;
+import io.mq.core.read.LogReader;
+import io.mq.core.read.OffsetRecord;
+import io.mq.core.read.ReadResult;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.LogSlice;
+
+/**
+ * Visits a partition's records in order, and skips those that have expired or are malformed. An instance serves one
+ * task on a delivery thread, whose buffers it uses.
+ */
+final class RecordScan {
+
+    /** The number of record bytes that a task examines before it gives its thread to other readers. */
+    static final int TASK_BYTES = 1 << 20;
+
+    /** The most bytes per read from the log. */
+    static final int READ_BYTES = 256 << 10;
+
+    interface Visitor {
+
+        /** Returns false to stop the scan before this batch is decompressed. */
+        default boolean enters(RecordBatch batch) {
+            return true;
+        }
+
+        /** Returns false to stop the scan before this record. The record's bytes are valid only during the call. */
+        boolean visit(RecordBatch batch, OffsetRecord record);
+    }
+
+    private final DeliveryContext context;
+    private final LedPartition partition;
+    private final LogReader reader;
+    private final DeliveryFilter filter;
+    private long nextOffset;
+    private long examinedBytes;
+
+    RecordScan(StateView state, DeliveryContext context, LedPartition partition, long offset) {
+        this.context = context;
+        this.partition = partition;
+        this.reader =
+                context.readers().of(partition.id, partition.log, context.readBuffers(), context.decryptionBuffers());
+        this.filter =
+                DeliveryFilter.of(state, partition.topic(), "", context.clock().millis());
+        this.nextOffset = offset;
+    }
+
+    /** Returns the first offset that has been neither visited nor skipped. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    /** Returns the uncompressed size of the batches that the scan has entered. */
+    long examinedBytes() {
+        return examinedBytes;
+    }
+
+    /** Reads about {@code bytes} and visits their records. Finds false at the log's end, or if the visitor stopped. */
+    ReadResult<Boolean> advance(int bytes, Visitor visitor) {
+        return reader.read(nextOffset, Math.min(bytes, READ_BYTES), LargeBatches.SPLIT_IF_RESUMED)
+                .map(slice -> !slice.isEmpty() && visit(slice, visitor));
+    }
+
+    private boolean visit(LogSlice slice, Visitor visitor) {
+        for (RecordBatch batch : slice.batches()) {
+            if (!visitor.enters(batch) || !visit(batch, visitor)) {
+                return false;
+            }
+            nextOffset = batch.nextOffset();
+        }
+        nextOffset = filter.resumeAt(reader, slice, nextOffset);
+        return true;
+    }
+
+    private boolean visit(RecordBatch batch, Visitor visitor) {
+        examinedBytes += RecordBatch.HEADER_BYTES + batch.uncompressedSize();
+        BatchRecords records = BatchRecords.of(partition.topic(), partition.id, batch);
+        if (records.isMalformed()) {
+            context.listener().skippedUnreadable(partition.topic(), batch.nextOffset() - nextOffset);
+        }
+        for (OffsetRecord record : records.from(nextOffset)) {
+            try {
+                if (filter.admits(batch, record, partition.id, 1) && !visitor.visit(batch, record)) {
+                    nextOffset = record.offset();
+                    return false;
+                }
+            } catch (InvalidBatchException e) {
+                records.logSkipped(record.offset(), record.offset(), e);
+                context.listener().skippedUnreadable(partition.topic(), 1);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,77 @@
+package io.mq.core.broker.kafka;
+
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.Topic;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A response whose format lists each record's offset and size, followed by padding up to that size. */
+public final class OffsetsOutput implements FetchOutput {
+
+    private static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
+
+    final MemoryAccount memory = new MemoryAccount(Share.HTTP_RESPONSES, 4 << 20);
+    final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+
+    public static PartitionFetch startingAt(String topic, int partition, long offset) {
+        return new PartitionFetch(topic, partition, offset, 1 << 20);
+    }
+
+    public static FetchRequest request(Duration wait, PartitionFetch... partitions) {
+        return new FetchRequest(List.of(partitions), 1, 4 << 20, Long.MAX_VALUE, wait);
+    }
+
+    public static List<Long> offsets(PartitionFetch partition) {
+        List<Long> offsets = new ArrayList<>();
+        ByteBuffer in = partition.records().orElse(ByteBuffer.allocate(0));
+        for (int at = 0; at < in.limit(); at += in.getInt(at + Long.BYTES)) {
+            offsets.add(in.getLong(at));
+        }
+        return offsets;
+    }
+
+    @Override
+    public Encoder encoder(Topic topic, int bytesMax) {
+        ByteBuffer out = ByteBuffer.allocate(bytesMax);
+        return new Encoder() {
+            @Override
+            public void add(long offset, long appendTimeMillis, ByteBuffer record) {
+                out.putLong(offset).putInt(PREFIX_BYTES + record.remaining()).put(record.duplicate());
+            }
+
+            @Override
+            public int sizeInBytes() {
+                return out.position();
+            }
+
+            @Override
+            public ByteBuffer finish(long nextOffset) {
+                return out.flip();
+            }
+        };
+    }
+
+    @Override
+    public boolean tryReserve(long bytes) {
+        return memory.tryAcquire(bytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> reserve(long bytes) {
+        return memory.reserve(bytes).granted(Runnable::run);
+    }
+
+    @Override
+    public void release(long bytes) {
+        memory.release(bytes);
+    }
+
+    @Override
+    public void onCancel(Runnable action) {
+        var unused = disconnected.thenRun(action);
+    }
+}

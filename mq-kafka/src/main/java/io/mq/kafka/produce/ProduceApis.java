@@ -1,0 +1,136 @@
+package io.mq.kafka.produce;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.kafka.LedPartition;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.queue.PurgeOptions;
+import io.mq.core.session.KafkaRecordSession;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.api.Call;
+import io.mq.kafka.api.KafkaErrors;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DeleteRecordsResponse;
+
+/** Serves Produce, InitProducerId and DeleteRecords. Thread-safe. */
+public final class ProduceApis {
+
+    private static final Logger LOG = System.getLogger(ProduceApis.class.getName());
+
+    /** An application that restarts in a loop must not flood the log. */
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private final Broker broker;
+    private final RandomGenerator random = new SecureRandom();
+    private final AtomicLong nextWarningMillis = new AtomicLong();
+
+    public ProduceApis(Broker broker) {
+        this.broker = broker;
+    }
+
+    /** Produce stops at version 11, because later ones only add features of transactions, and topic ids. */
+    public List<Api<?>> apis() {
+        return List.of(
+                Api.of(ApiKeys.PRODUCE, 11, ProduceRequestData.class, this::produce),
+                Api.of(ApiKeys.INIT_PRODUCER_ID, 4, InitProducerIdRequestData.class, this::initProducerId),
+                Api.of(ApiKeys.DELETE_RECORDS, 2, DeleteRecordsRequestData.class, ProduceApis::deleteRecords));
+    }
+
+    private CompletableFuture<ProduceResponseData> produce(Call call, ProduceRequestData request) {
+        return new Production(broker, call, call.state(ProducerConnection.class, ProducerConnection::new), request)
+                .start();
+    }
+
+    /** Returns a random id, which needs no state, because a partition accepts any producer that it does not know. */
+    private CompletableFuture<InitProducerIdResponseData> initProducerId(Call call, InitProducerIdRequestData request) {
+        InitProducerIdResponseData response = new InitProducerIdResponseData();
+        if (request.transactionalId() == null) {
+            response.setProducerId(random.nextLong(1, Long.MAX_VALUE)).setProducerEpoch((short) 0);
+        } else {
+            warnOfTransactions(call);
+            // librdkafka retries every code that would describe the cause better.
+            response.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code())
+                    .setProducerId(RecordBatch.NO_PRODUCER_ID)
+                    .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private void warnOfTransactions(Call call) {
+        long now = broker.clock().latest().millis();
+        long next = nextWarningMillis.get();
+        if (now >= next && nextWarningMillis.compareAndSet(next, now + WARNING_INTERVAL.toMillis())) {
+            LOG.log(
+                    Level.WARNING,
+                    "Refused the transactional id of the Kafka client at {0}, because mq does not support Kafka''s transactions; remove transactional.id, or set processing.guarantee to at_least_once",
+                    call.clientAddress());
+        }
+    }
+
+    private static CompletableFuture<DeleteRecordsResponseData> deleteRecords(
+            Call call, DeleteRecordsRequestData request) {
+        KafkaRecordSession session = call.session().kafkaRecords();
+        DeleteRecordsResponseData response = new DeleteRecordsResponseData();
+        List<CompletableFuture<?>> trims = new ArrayList<>();
+        for (var topic : request.topics()) {
+            DeleteRecordsTopicResult results = new DeleteRecordsTopicResult().setName(topic.name());
+            response.topics().add(results);
+            for (DeleteRecordsPartition partition : topic.partitions()) {
+                DeleteRecordsPartitionResult result =
+                        new DeleteRecordsPartitionResult().setPartitionIndex(partition.partitionIndex());
+                results.partitions().add(result);
+                trims.add(CompletableFuture.completedFuture(partition.partitionIndex())
+                        .thenApply(number -> session.requireTrimmable(topic.name(), number))
+                        .thenCompose(led -> trim(call, led, partition.offset()))
+                        .handle((start, failure) -> failure == null
+                                ? result.setLowWatermark(start)
+                                : result.setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK)
+                                        .setErrorCode(
+                                                KafkaErrors.of(failure).error().code())));
+            }
+        }
+        return CompletableFuture.allOf(trims.toArray(CompletableFuture[]::new)).thenApply(done -> response);
+    }
+
+    /** Returns the partition's start offset after the trim. */
+    private static CompletableFuture<Long> trim(Call call, LedPartition partition, long offset) {
+        if (partition.topic().config().cleanupPolicy() == CleanupPolicy.COMPACT) {
+            throw new PolicyViolationException("records can be deleted only if cleanup.policy includes 'delete'");
+        }
+        StartPosition before = offset == DeleteRecordsRequest.HIGH_WATERMARK
+                ? StartPosition.LATEST
+                : new StartPosition.AtOffset(offset);
+        return call.session()
+                .purges()
+                .topic(
+                        partition.topic().name(),
+                        OptionalInt.of(partition.number()),
+                        before,
+                        new PurgeOptions(false, Optional.empty()))
+                .thenApply(purged -> partition.start());
+    }
+}

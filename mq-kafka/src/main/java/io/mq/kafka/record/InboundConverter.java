@@ -1,0 +1,193 @@
+package io.mq.kafka.record;
+
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
+import io.mq.core.message.Topic;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/**
+ * Converts one batch of a Kafka producer to mq's format, and validates every record on the way. Records keep their
+ * order, whatever offset deltas the producer wrote, as they do in Kafka.
+ */
+public final class InboundConverter {
+
+    /** Bounds the response. A client treats the records that are not listed as innocent. */
+    private static final int REFUSED_LISTED_MAX = 1_000;
+
+    /** The size of the smallest Kafka record. Conversion adds about as much to each, mostly for the create time. */
+    private static final int RECORD_BYTES_MIN = 7;
+
+    private final Topic topic;
+    private final int messageBytesMax;
+    private final long nowMillis;
+    private final boolean needsKey;
+    private final boolean keepsCreateTime;
+    private final long ageMillisMax;
+    private final long leadMillisMax;
+    private final List<Integer> refused = new ArrayList<>();
+
+    /** The error of the first refused record, or null. */
+    private ApiException refusal;
+
+    private long latestCreateMillis = RecordCodec.NO_CREATE_TIME;
+    private boolean lacksCreateTime;
+
+    private InboundConverter(Topic topic, int messageBytesMax, long nowMillis) {
+        RecordSettings settings = RecordSettings.of(topic);
+        this.topic = topic;
+        this.messageBytesMax = messageBytesMax;
+        this.nowMillis = nowMillis;
+        this.needsKey = topic.config().isCompacted();
+        this.keepsCreateTime = !settings.usesAppendTime();
+        this.ageMillisMax = settings.ageMillisMax();
+        this.leadMillisMax = settings.leadMillisMax();
+    }
+
+    /**
+     * Converts a batch. This needs about three times {@code batchBytesMax} in memory at most.
+     *
+     * @return empty if the uncompressed records exceed {@code batchBytesMax} in either format
+     * @throws ApiException if the batch is malformed or a record is too large
+     * @throws RefusedRecordsException if the topic does not accept some of the records
+     */
+    public static Optional<RecordBatch> convert(
+            ProducedBatch batch, Topic topic, int messageBytesMax, int batchBytesMax, long nowMillis) {
+        InboundConverter converter = new InboundConverter(topic, messageBytesMax, nowMillis);
+        try {
+            return batch.records(batchBytesMax).flatMap(records -> converter.convert(batch, records, batchBytesMax));
+        } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new InvalidRecordException(
+                    "a record is malformed, or the batch has fewer records than it declares", e);
+        }
+    }
+
+    private Optional<RecordBatch> convert(ProducedBatch batch, ByteBuffer records, int batchBytesMax) {
+        int count = batch.count();
+        long estimate = records.remaining() + (long) RECORD_BYTES_MIN * Math.min(count, records.remaining());
+        BatchBuilder builder = new BatchBuilder(storedAs(batch.codec()), (int) Math.min(estimate, batchBytesMax));
+        for (int index = 0; index < count; index++) {
+            DefaultRecord record = readRecord(records, batch.baseTimestamp());
+            check(record, index);
+            add(record, builder);
+            if (builder.sizeInBytes() > batchBytesMax) {
+                return Optional.empty();
+            }
+        }
+        if (records.hasRemaining()) {
+            throw new InvalidRecordException("the batch declares %d records, but %d more bytes follow them"
+                    .formatted(count, records.remaining()));
+        }
+        if (refusal != null) {
+            throw new RefusedRecordsException(refusal, refused);
+        }
+        RecordBatch converted = builder.build();
+        if (latestCreateMillis >= 0) {
+            converted.declareCreateTimes(latestCreateMillis, !lacksCreateTime);
+        }
+        if (batch.producerId() != 0) {
+            converted.stampProducer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+        }
+        // Compression can enlarge random data.
+        return converted.sizeInBytes() > batchBytesMax ? Optional.empty() : Optional.of(converted);
+    }
+
+    /** mq's clients read only two codecs, so each of the others is replaced by the one with a similar cost. */
+    private static Compression storedAs(CompressionType codec) {
+        return switch (codec) {
+            case NONE -> Compression.NONE;
+            case LZ4, SNAPPY -> Compression.LZ4;
+            case ZSTD, GZIP -> Compression.ZSTD;
+        };
+    }
+
+    /** Kafka's parser creates as many header objects as a record claims and the buffer allows, so limit both first. */
+    private static DefaultRecord readRecord(ByteBuffer records, long baseTimestamp) {
+        int start = records.position();
+        int end = records.limit();
+        int bodyBytes = ByteUtils.readVarint(records);
+        records.limit(records.position() + bodyBytes);
+        if (bodyBytes > RecordCodec.HEADERS_MAX && headerCount(records) > RecordCodec.HEADERS_MAX) {
+            throw new RecordTooLargeException(
+                    "a record has more than %d headers; send fewer".formatted(RecordCodec.HEADERS_MAX));
+        }
+        DefaultRecord record = DefaultRecord.readFrom(records.position(start), 0, baseTimestamp, 0, null);
+        records.limit(end);
+        return record;
+    }
+
+    /** Skips a record's attributes, timestamp, offset, key and value. */
+    private static int headerCount(ByteBuffer body) {
+        body.get();
+        ByteUtils.readVarlong(body);
+        ByteUtils.readVarint(body);
+        for (int field = 0; field < 2; field++) {
+            int bytes = Math.max(0, ByteUtils.readVarint(body));
+            body.position(body.position() + bytes);
+        }
+        return ByteUtils.readVarint(body);
+    }
+
+    private void check(DefaultRecord record, int index) {
+        if (record.sizeInBytes() > messageBytesMax && contentBytes(record) > messageBytesMax) {
+            throw new RecordTooLargeException(
+                    "record %d has %d bytes, but topic '%s' allows %d; send smaller records or raise max.message.bytes"
+                            .formatted(index, contentBytes(record), topic.name(), messageBytesMax));
+        }
+        boolean lacksKey = needsKey && !record.hasKey();
+        if (!lacksKey && isTimely(record.timestamp())) {
+            return;
+        }
+        if (refused.size() < REFUSED_LISTED_MAX) {
+            refused.add(index);
+        }
+        if (refusal == null) {
+            refusal = lacksKey
+                    ? new InvalidRecordException("record %d has no key, which the compacted topic '%s' requires"
+                            .formatted(index, topic.name()))
+                    : new InvalidTimestampException(
+                            "record %d has the timestamp %d, which is further from the broker's time %d than message.timestamp.before.max.ms or message.timestamp.after.max.ms of topic '%s' allows"
+                                    .formatted(index, record.timestamp(), nowMillis, topic.name()));
+        }
+    }
+
+    private static long contentBytes(DefaultRecord record) {
+        long bytes = (long) Math.max(0, record.keySize()) + Math.max(0, record.valueSize());
+        for (Header header : record.headers()) {
+            bytes += Utils.utf8Length(header.key()) + (header.value() == null ? 0L : header.value().length);
+        }
+        return bytes;
+    }
+
+    private boolean isTimely(long timestamp) {
+        return !keepsCreateTime
+                || timestamp < 0
+                || (nowMillis - timestamp <= ageMillisMax && timestamp - nowMillis <= leadMillisMax);
+    }
+
+    private void add(DefaultRecord record, BatchBuilder builder) {
+        boolean hasTime = keepsCreateTime && record.timestamp() >= 0;
+        long createMillis = hasTime ? record.timestamp() : RecordCodec.NO_CREATE_TIME;
+        latestCreateMillis = Math.max(latestCreateMillis, createMillis);
+        lacksCreateTime |= !hasTime;
+        builder.beginRecord(record.key(), record.value(), createMillis);
+        for (Header header : record.headers()) {
+            builder.addHeader(header.key(), Utils.wrapNullable(header.value()));
+        }
+        builder.endRecord();
+    }
+}

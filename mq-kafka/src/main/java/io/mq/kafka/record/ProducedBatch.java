@@ -1,0 +1,99 @@
+package io.mq.kafka.record;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ProduceRequest;
+
+/** A batch from a Kafka producer, whose header and checksum are valid. Its records have not been read yet. */
+public final class ProducedBatch {
+
+    private final DefaultRecordBatch batch;
+    private final ByteBuffer body;
+
+    private ProducedBatch(DefaultRecordBatch batch, ByteBuffer body) {
+        this.batch = batch;
+        this.body = body;
+    }
+
+    /**
+     * Validates what a Produce request has for one partition.
+     *
+     * @throws ApiException with the code that Kafka's broker would return
+     */
+    public static ProducedBatch of(BaseRecords sent, short requestVersion) {
+        if (!(sent instanceof MemoryRecords records)) {
+            throw new InvalidRecordException("expected one record batch for the partition, found none");
+        }
+        try {
+            ProduceRequest.validateRecords(requestVersion, records);
+            DefaultRecordBatch batch =
+                    (DefaultRecordBatch) records.batchIterator().next();
+            batch.ensureValid();
+            requireValidHeader(batch);
+            int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+            return new ProducedBatch(
+                    batch, records.buffer().slice().slice(headerBytes, batch.sizeInBytes() - headerBytes));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new InvalidRecordException("the batch header is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireValidHeader(DefaultRecordBatch batch) {
+        // Throws for an unknown codec.
+        CompressionType unused = batch.compressionType();
+        int count = batch.countOrNull();
+        if (batch.baseOffset() != 0 || count < 1 || batch.lastOffset() != count - 1) {
+            throw new InvalidRecordException(
+                    "expected at least one record, with offsets from 0, found %d records with the offsets %d to %d"
+                            .formatted(count, batch.baseOffset(), batch.lastOffset()));
+        }
+        if (batch.isControlBatch() || batch.isTransactional()) {
+            throw new InvalidRecordException(
+                    "mq does not support Kafka's transactions; send neither transactional nor control batches");
+        }
+        if (batch.hasProducerId() && (batch.baseSequence() < 0 || batch.producerEpoch() < 0)) {
+            throw new InvalidRecordException(
+                    "a batch with a producer id needs an epoch and a sequence number of at least 0, found %d and %d"
+                            .formatted(batch.producerEpoch(), batch.baseSequence()));
+        }
+    }
+
+    /** Returns the id by which mq knows the producer, or 0 if it is not idempotent. Kafka also allows the id 0. */
+    public long producerId() {
+        if (!batch.hasProducerId()) {
+            return 0;
+        }
+        return batch.producerId() == 0 ? Long.MIN_VALUE : batch.producerId();
+    }
+
+    public int producerEpoch() {
+        return batch.producerEpoch();
+    }
+
+    public int baseSequence() {
+        return batch.baseSequence();
+    }
+
+    int count() {
+        return batch.countOrNull();
+    }
+
+    long baseTimestamp() {
+        return batch.baseTimestamp();
+    }
+
+    CompressionType codec() {
+        return batch.compressionType();
+    }
+
+    /** Returns the decompressed records, or empty if they have more than {@code bytesMax} bytes. */
+    Optional<ByteBuffer> records(int bytesMax) {
+        return Decompression.of(codec(), body.slice(), bytesMax);
+    }
+}

@@ -1,0 +1,51 @@
+package io.mq.kafka.record;
+
+import io.mq.core.message.KafkaTopicConfig;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
+
+/** A topic's Kafka settings that affect the conversion of records. A value that cannot be parsed counts as unset. */
+public record RecordSettings(KafkaTopicConfig config) {
+
+    public static RecordSettings of(Topic topic) {
+        return new RecordSettings(topic.config().get(TopicSetting.KAFKA_CONFIG).orElse(KafkaTopicConfig.NONE));
+    }
+
+    public boolean usesAppendTime() {
+        return TimestampType.LOG_APPEND_TIME.name.equals(value(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG));
+    }
+
+    /** Returns the codec of fetched records. It is not the producer's, because some clients cannot read every codec. */
+    public CompressionType deliveryCodec() {
+        String name = value(TopicConfig.COMPRESSION_TYPE_CONFIG);
+        return Stream.of(CompressionType.values())
+                .filter(codec -> codec.name.equals(name))
+                .findFirst()
+                .orElse(CompressionType.NONE);
+    }
+
+    long ageMillisMax() {
+        return limit(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
+    }
+
+    long leadMillisMax() {
+        return limit(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
+    }
+
+    private long limit(String name) {
+        String value = value(name);
+        try {
+            return value.isEmpty() ? Long.MAX_VALUE : Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private String value(String name) {
+        return config.find(name).orElse("").trim();
+    }
+}

@@ -1,0 +1,2 @@
+/** Converts record batches between Kafka's format and mq's, in both directions. */
+package io.mq.kafka.record;

@@ -1,0 +1,298 @@
+package io.mq.kafka.produce;
+
+import static io.mq.kafka.record.DataRequests.FETCH;
+import static io.mq.kafka.record.DataRequests.PRODUCE;
+import static io.mq.kafka.record.DataRequests.batch;
+import static io.mq.kafka.record.DataRequests.edited;
+import static io.mq.kafka.record.DataRequests.fetch;
+import static io.mq.kafka.record.DataRequests.idempotent;
+import static io.mq.kafka.record.DataRequests.produce;
+import static io.mq.kafka.record.DataRequests.produced;
+import static io.mq.kafka.record.DataRequests.setting;
+import static io.mq.kafka.record.DataRequests.topic;
+import static io.mq.kafka.record.DataRequests.values;
+import static org.apache.kafka.common.record.internal.DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET;
+import static org.apache.kafka.common.record.internal.DefaultRecordBatch.RECORDS_COUNT_OFFSET;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.file.GatedDisk;
+import io.mq.core.file.NioDisk;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.kafka.RawClient;
+import io.mq.kafka.TestKafka;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class ProduceTest {
+
+    private static final GatedDisk DISK =
+            new GatedDisk(new NioDisk(), file -> file.toString().contains("/journal/"));
+    private static final byte[] VALUE = {1};
+    private static volatile boolean isLeading = true;
+
+    @RegisterExtension
+    static final TestKafka kafka = TestKafka.with("mq.limits.message-bytes-max=3MiB", "mq.journal.file-bytes=8MiB")
+            .on(real -> new BrokerPlatform(
+                    DISK,
+                    real.clock(),
+                    real.nanoClock(),
+                    real.random(),
+                    real.newNodeId(),
+                    real.listener(),
+                    leadership()));
+
+    private final RawClient client = kafka.connect();
+    private final String topic = topic(kafka);
+
+    private static Leadership leadership() {
+        return new Leadership() {
+            @Override
+            public boolean isLeading() {
+                return isLeading;
+            }
+
+            @Override
+            public Optional<NodeAddresses> otherLeader() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void onChange(Runnable listener) {
+                // The requests ask each time.
+            }
+        };
+    }
+
+    private static Errors error(PartitionProduceResponse response) {
+        return Errors.forCode(response.errorCode());
+    }
+
+    private Errors error(MemoryRecords records) {
+        return error(produce(client, topic, records));
+    }
+
+    private static MemoryAccount journal() {
+        return kafka.broker().memory().account(Share.JOURNAL);
+    }
+
+    @Test
+    void malformedBatchesGetKafkasErrorsAndStoreNothing() {
+        MemoryRecords flipped = batch("a");
+        flipped.buffer().put(flipped.sizeInBytes() - 2, (byte) 'b');
+        ByteBuffer two =
+                ByteBuffer.allocate(200).put(batch("a").buffer()).put(batch("b").buffer());
+        SimpleRecord record = new SimpleRecord(VALUE);
+
+        assertThat(error(flipped)).isEqualTo(Errors.CORRUPT_MESSAGE);
+        assertThat(Stream.of(
+                        null,
+                        MemoryRecords.EMPTY,
+                        MemoryRecords.readableRecords(two.flip()),
+                        MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, Compression.NONE, record),
+                        MemoryRecords.withRecords(5L, Compression.NONE, record),
+                        MemoryRecords.withTransactionalRecords(Compression.NONE, 1, (short) 0, 0, record),
+                        MemoryRecords.withEndTransactionMarker(
+                                1, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0)),
+                        edited(batch("a", "b"), bytes -> bytes.putInt(LAST_OFFSET_DELTA_OFFSET, 2)),
+                        withCount(batch("a", "b"), 0),
+                        withCount(batch("a", "b"), 1),
+                        withCount(batch("a", "b"), Integer.MAX_VALUE),
+                        edited(idempotent(1, 0, 0, "a"), bytes -> bytes.putInt(RECORDS_COUNT_OFFSET - 4, -2))))
+                .allSatisfy(batch -> assertThat(error(batch)).isEqualTo(Errors.INVALID_RECORD));
+        client.send(produce(topic, batch("a")).setAcks((short) 2), PRODUCE);
+        assertThat(error(produced(client))).isEqualTo(Errors.INVALID_REQUIRED_ACKS);
+        client.send(produce(topic, MemoryRecords.withRecords(Compression.zstd().build(), record)), 6);
+        assertThat(error(produced(client))).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
+        assertThat(error(produce(client, "missing", batch("a")))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+        assertThat(values(kafka, topic)).isEmpty();
+    }
+
+    private static MemoryRecords withCount(MemoryRecords batch, int count) {
+        return edited(
+                batch, bytes -> bytes.putInt(RECORDS_COUNT_OFFSET, count).putInt(LAST_OFFSET_DELTA_OFFSET, count - 1));
+    }
+
+    @Test
+    void sizeLimitsApplyAfterDecompressionAndLargeBatchesKeepTheirOrder() {
+        int limit = 3 << 20;
+        SimpleRecord half = new SimpleRecord(new byte[limit / 2 + 100_000]);
+        Compression zstd = Compression.zstd().build();
+
+        client.send(produce(topic, MemoryRecords.withRecords(zstd, new SimpleRecord(new byte[limit + 1]))), PRODUCE);
+        client.send(produce(topic, MemoryRecords.withRecords(zstd, half, half)), PRODUCE);
+        client.send(produce(topic, MemoryRecords.withRecords(zstd, new SimpleRecord(new byte[limit]))), PRODUCE);
+        client.send(produce(topic, batch("small")), PRODUCE);
+
+        assertThat(produced(client).errorMessage()).contains("max.message.bytes");
+        assertThat(error(produced(client))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(produced(client).baseOffset()).isZero();
+        assertThat(produced(client).baseOffset()).isOne();
+        assertThat(values(kafka, topic)).singleElement().asString().hasSize(limit);
+        await().until(() -> kafka.broker().memory().account(Share.LARGE_READS).used() == 0);
+    }
+
+    @Test
+    void compactedTopicNamesTheRecordsWithoutKeyAndRefusesExpiry() {
+        String compacted = topic(kafka, TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT));
+        SimpleRecord keyed = new SimpleRecord(VALUE, VALUE);
+        Header[] ttl = {new RecordHeader(Record.TTL_HEADER, new byte[] {'5'})};
+
+        PartitionProduceResponse keyless = produce(
+                client, compacted, MemoryRecords.withRecords(Compression.NONE, keyed, new SimpleRecord(VALUE), keyed));
+        PartitionProduceResponse expiring = produce(
+                client, compacted, MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, VALUE, VALUE, ttl)));
+
+        assertThat(List.of(error(keyless), error(expiring))).containsOnly(Errors.INVALID_RECORD);
+        assertThat(keyless.recordErrors())
+                .extracting(BatchIndexAndErrorMessage::batchIndex)
+                .containsExactly(1);
+        assertThat(values(kafka, compacted)).isEmpty();
+    }
+
+    @Test
+    void topicCanLimitTheAgeOfTimestamps() {
+        String strict = topic(kafka, setting("message.timestamp.before.max.ms", "86400000"));
+
+        assertThat(error(produce(client, strict, batch("from 1970")))).isEqualTo(Errors.INVALID_TIMESTAMP);
+    }
+
+    @Test
+    void pipelinedRequestsAreSubmittedBeforeTheFsyncAndAnsweredAfterIt() throws Exception {
+        produce(client, topic, idempotent(7, 0, 0, "0"));
+        DISK.shut();
+        try {
+            client.send(produce(topic, idempotent(7, 0, 1, "1")).setAcks((short) 1), PRODUCE);
+            DISK.awaitArrival();
+            long one = journal().used();
+            client.send(produce(topic, idempotent(7, 0, 2, "2")), PRODUCE);
+            client.send(produce(topic, idempotent(7, 0, 1, "1")), PRODUCE);
+            await().until(() -> journal().used() >= 3 * one);
+            assertThat(client.socket().getInputStream().available()).isZero();
+        } finally {
+            DISK.open();
+        }
+
+        assertThat(IntStream.range(0, 3).mapToObj(i -> produced(client).baseOffset()))
+                .containsExactly(1L, 2L, 1L);
+        assertThat(values(kafka, topic)).containsExactly("0", "1", "2");
+    }
+
+    @Test
+    void producerWithTheIdZeroIsIdempotentToo() {
+        produce(client, topic, idempotent(0, 1, 0, "a"));
+
+        assertThat(error(idempotent(0, 1, 0, "a"))).isEqualTo(Errors.NONE);
+        assertThat(error(idempotent(0, 1, 2, "c"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(error(idempotent(0, 0, 1, "b"))).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
+        assertThat(values(kafka, topic)).containsExactly("a");
+    }
+
+    @Test
+    void followerRefusesAndANewProducersLaterBatchesWaitForTheRetry() {
+        isLeading = false;
+        try {
+            assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+            assertThat(fetch(client, fetch(topic, 0), FETCH).errorCode())
+                    .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        } finally {
+            isLeading = true;
+        }
+
+        assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NONE);
+        assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NONE);
+        assertThat(values(kafka, topic)).containsExactly("0", "1");
+    }
+
+    @Test
+    void retryOnAnotherConnectionUnblocksTheLaterBatches() {
+        assertThat(error(produce(client, "later", idempotent(9, 0, 0, "0"))))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        kafka.broker().topics().create("later", 1, TopicConfig.DEFAULTS).join();
+
+        produce(kafka.connect(), "later", idempotent(9, 0, 0, "0"));
+
+        assertThat(produce(client, "later", idempotent(9, 0, 1, "1")).baseOffset())
+                .isOne();
+    }
+
+    @Test
+    void busyJournalDelaysALargeBatchAndThoseBehindIt() {
+        long half = journal().limit() / 2;
+        journal().charge(half);
+        try {
+            client.send(produce(topic, batch("x".repeat(10_000))), PRODUCE);
+            client.send(produce(topic, batch("behind")), PRODUCE);
+            assertThat(produce(kafka.connect(), topic, batch("light")).baseOffset())
+                    .isZero();
+        } finally {
+            journal().release(half);
+        }
+
+        assertThat(produced(client).baseOffset()).isOne();
+        assertThat(produced(client).baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void refusalOfABatchWithoutSequenceNumbersClosesTheConnection() {
+        long all = journal().limit();
+        journal().charge(all);
+        try {
+            assertThat(error(batch("refused"))).isEqualTo(Errors.REQUEST_TIMED_OUT);
+        } finally {
+            journal().release(all);
+        }
+
+        assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    @Test
+    void acksZeroHasNoResponseAndAnErrorClosesTheConnection() {
+        client.sendOneWay(produce(topic, batch("a")).setAcks((short) 0), PRODUCE);
+        assertThat(produce(client, topic, batch("b")).baseOffset()).isOne();
+
+        client.sendOneWay(produce("missing", batch("a")).setAcks((short) 0), PRODUCE);
+        assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    @Test
+    void producersGetDistinctIdsAndTransactionsAreRefused() {
+        InitProducerIdRequestData plain = new InitProducerIdRequestData().setTransactionalId(null);
+        InitProducerIdResponseData first = client.call(plain, 4);
+        InitProducerIdResponseData second = client.call(plain, 0);
+        InitProducerIdResponseData refused = client.call(new InitProducerIdRequestData().setTransactionalId("tx"), 4);
+        client.send(produce(topic, batch("a")).setTransactionalId("tx"), PRODUCE);
+
+        assertThat(first.producerId()).isPositive().isNotEqualTo(second.producerId());
+        assertThat(List.of(refused.errorCode(), produced(client).errorCode()))
+                .containsOnly(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+    }
+}
