@@ -4,6 +4,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.kafka.admin.AdminApis;
 import io.mq.kafka.api.Api;
+import io.mq.kafka.group.GroupApis;
 import io.mq.kafka.metadata.KafkaNodes;
 import io.mq.kafka.metadata.MetadataApis;
 import java.net.InetSocketAddress;
@@ -16,11 +17,14 @@ final class KafkaAssembly implements AutoCloseable {
 
     private final List<Api<?>> apis = new ArrayList<>();
     private final KafkaNodes nodes;
+    private final GroupApis groups;
 
     /** @param boundAddress the listener's address with its actual port */
     KafkaAssembly(Broker broker, Configuration configuration, Supplier<InetSocketAddress> boundAddress) {
         nodes = new KafkaNodes(broker, configuration, boundAddress);
         apis.addAll(new MetadataApis(broker, configuration, nodes).apis());
+        groups = new GroupApis(broker, configuration, nodes);
+        apis.addAll(groups.apis());
         apis.addAll(new AdminApis(broker, configuration, nodes).apis());
     }
 
@@ -31,6 +35,7 @@ final class KafkaAssembly implements AutoCloseable {
     /** Called after all connections have been closed, and before the broker closes. */
     @Override
     public void close() {
+        groups.close();
         nodes.close();
     }
 }

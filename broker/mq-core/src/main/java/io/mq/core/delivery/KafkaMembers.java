@@ -48,7 +48,6 @@ public final class KafkaMembers {
     private static final class Member {
         Identity identity;
         long sentBytes;
-        long chargedBytes;
         long sessionNanos;
         long heardNanos;
         boolean isWaiting;
@@ -81,18 +80,25 @@ public final class KafkaMembers {
     public synchronized void admit(String name, String id, Identity identity, long sentBytes, Duration session) {
         Group group = groups.get(name);
         Member member = group == null ? null : group.members.get(id);
-        long held = member == null ? 0 : member.sentBytes;
-        long growth = Math.max(0, sentBytes - held) + (member == null ? MEMBER_BYTES : 0);
-        ReaderMemory.acquire(memory, growth + (group == null ? GROUP_BYTES : 0));
         if (member == null) {
+            ReaderMemory.acquire(memory, MEMBER_BYTES + sentBytes + (group == null ? GROUP_BYTES : 0));
             member = new Member();
             member.identity = identity;
+            member.sentBytes = sentBytes;
             groups.computeIfAbsent(name, absent -> new Group()).members.put(id, member);
         }
-        member.sentBytes = Math.max(held, sentBytes);
-        member.chargedBytes += growth;
+        grow(name, id, sentBytes);
         member.sessionNanos = session.toNanos();
         member.isWaiting = true;
+    }
+
+    /** Raises the charge of a known member to {@code sentBytes}, or throws like {@link #admit}. */
+    public synchronized void grow(String name, String id, long sentBytes) {
+        Member member = find(name, id);
+        if (member != null && sentBytes > member.sentBytes) {
+            ReaderMemory.acquire(memory, sentBytes - member.sentBytes);
+            member.sentBytes = sentBytes;
+        }
     }
 
     /** Starts the session timeout of an admitted member, under the id that the coordinator has given it. */
@@ -102,11 +108,10 @@ public final class KafkaMembers {
             return;
         }
         Map<String, Member> members = groups.get(name).members;
-        if (!givenId.equals(id)) {
-            members.remove(id);
-            leave(name, givenId, member.identity.instanceId());
-            members.put(givenId, member);
-        }
+        members.remove(id);
+        // A static member replaces its predecessor.
+        leave(name, givenId, member.identity.instanceId());
+        members.put(givenId, member);
         member.isWaiting = false;
         member.heardNanos = nanoClock.getAsLong();
     }
@@ -124,10 +129,8 @@ public final class KafkaMembers {
     public synchronized void assign(String name, String id, Map<String, List<Integer>> partitions) {
         Member member = find(name, id);
         if (member != null) {
-            long growth = bytesOf(partitions) - bytesOf(member.assigned);
-            memory.charge(Math.max(0, growth));
-            memory.release(Math.max(0, -growth));
-            member.chargedBytes += growth;
+            memory.charge(bytesOf(partitions));
+            memory.release(bytesOf(member.assigned));
             member.assigned = partitions;
         }
     }
@@ -174,7 +177,7 @@ public final class KafkaMembers {
             if (!isRemoved.test(each)) {
                 return false;
             }
-            memory.release(each.getValue().chargedBytes);
+            memory.release(MEMBER_BYTES + each.getValue().sentBytes + bytesOf(each.getValue().assigned));
             group.usedNanos = nanoClock.getAsLong();
             return true;
         });

@@ -1,0 +1,146 @@
+package io.mq.kafka.group;
+
+import com.yammer.metrics.core.MetricsRegistry;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Plugin;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetricsImpl;
+import org.apache.kafka.coordinator.group.GroupConfigManager;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
+import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.server.share.persister.NoOpStatePersister;
+import org.apache.kafka.server.util.PartitionMetadataClient;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
+
+/**
+ * Kafka's group coordinator for the groups of one shard, during one epoch. It is replaced instead of reloaded, so no
+ * timer or request of an earlier epoch can act on a later one.
+ *
+ * <p>Thread-safe.
+ */
+final class Coordinator implements AutoCloseable {
+
+    /** Only share groups ask for offsets. */
+    private static final class NoOffsets implements PartitionMetadataClient {
+        @Override
+        public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
+                Set<TopicPartition> partitions) {
+            return Map.of();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static final OffsetCommitRequestData.OffsetCommitRequestTopic ERROR_CARRIER =
+            new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                    .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                            .setCommittedMetadata(
+                                    "x".repeat(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_DEFAULT + 1))));
+
+    private final CoordinatorEpoch epoch;
+    private final MembershipLog log;
+    private final Metrics metrics = new Metrics();
+    private final GroupCoordinator service;
+
+    /** For each group with commits in progress, a future that completes when all of them have. */
+    private final Map<String, CompletableFuture<Void>> commits = new ConcurrentHashMap<>();
+
+    Coordinator(CoordinatorEpoch epoch, GroupCoordinatorConfig config, KafkaGroups groups, Executor writer) {
+        this.epoch = epoch;
+        this.log = new MembershipLog(groups.records(epoch.shard()), records -> groups.write(epoch, records), writer);
+        // Timer tasks only queue events, so a coarse tick is enough and wakes an idle node less often.
+        SystemTimer timer = new SystemTimer("mq-kafka-sessions", 10, 100, Time.SYSTEM.hiResClockMs());
+        this.service = new GroupCoordinatorService.Builder(epoch.shard(), config)
+                .withWriter(log)
+                .withLoader(log)
+                .withTime(Time.SYSTEM)
+                .withTimer(new SystemTimerReaper("mq-kafka-sessions", timer))
+                .withCoordinatorRuntimeMetrics(new CoordinatorRuntimeMetricsImpl(metrics, "group-coordinator", true))
+                .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), metrics))
+                .withGroupConfigManager(new GroupConfigManager(config, ShareGroupConfig.fromProps(Map.of())))
+                .withPersister(new NoOpStatePersister())
+                .withPartitionMetadataClient(new NoOffsets())
+                .withAuthorizerPlugin(Optional.of(Plugin.wrapInstance(new PatternAuthorizer(), metrics, "authorizer")))
+                .build();
+        service.startup(() -> 1);
+    }
+
+    /** Replays the stored records, and returns a future that completes when requests are accepted. */
+    CompletableFuture<Void> load() {
+        service.onElection(0, 0);
+        return log.loaded();
+    }
+
+    GroupCoordinator service() {
+        return service;
+    }
+
+    CoordinatorEpoch epoch() {
+        return epoch;
+    }
+
+    boolean hasFailed() {
+        return log.hasFailed();
+    }
+
+    /**
+     * Runs a commit, which the coordinator validates before the shards store it. A rebalance can complete in between,
+     * so the partition's next owner must wait for {@link #afterCommits} before it reads the offset.
+     */
+    <T> CompletableFuture<T> commit(String group, Supplier<CompletableFuture<T>> commit) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> all = commits.merge(group, done, CompletableFuture::allOf);
+        var unused = all.thenRun(() -> commits.remove(group, all));
+        return CompletableFuture.completedFuture(commit)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> done.complete(null));
+    }
+
+    /** Returns a future that fails if the client may not commit at this moment, for example in an old generation. */
+    CompletableFuture<Void> validate(RequestContext context, OffsetCommitRequestData commit) {
+        // A response can carry an error only in a partition. The coordinator neither checks nor keeps one whose
+        // metadata is too large.
+        commit.topics().add(ERROR_CARRIER);
+        return service.commitOffsets(context, commit, BufferSupplier.NO_CACHING).thenAccept(response -> {
+            Errors error = Errors.forCode(response.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .findFirst()
+                    .orElseThrow()
+                    .errorCode());
+            if (error != Errors.OFFSET_METADATA_TOO_LARGE) {
+                error.maybeThrow();
+            }
+        });
+    }
+
+    CompletableFuture<Void> afterCommits(String group) {
+        return commits.getOrDefault(group, CompletableFuture.completedFuture(null));
+    }
+
+    /** Answers the waiting requests with NOT_COORDINATOR, and ends the coordinator's threads. */
+    @Override
+    public void close() {
+        service.shutdown();
+        metrics.close();
+    }
+}

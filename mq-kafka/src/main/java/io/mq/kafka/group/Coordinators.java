@@ -1,0 +1,206 @@
+package io.mq.kafka.group;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.error.Failures;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.utils.internals.ThreadUtils;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+
+/**
+ * Runs a {@link Coordinator} for each shard that this node leads, from the first request for one of its groups, or as
+ * soon as the shard has stored members whose sessions must be watched.
+ *
+ * <p>Thread-safe. Coordinators start and stop on the maintenance thread.
+ */
+final class Coordinators implements AutoCloseable {
+
+    private static final Logger LOG = System.getLogger(Coordinators.class.getName());
+
+    /** How late a coordinator learns of a new topic, and tells its waiting members that it was deposed. */
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The session timeout in the consumer protocol, where the server chooses it. Kafka's default. */
+    static final Duration CONSUMER_SESSION = Duration.ofSeconds(45);
+
+    /** Each step of a rebalance in the consumer protocol waits for a heartbeat. Kafka's default is 5 s. */
+    private static final int CONSUMER_HEARTBEAT_MILLIS = 1000;
+
+    private final KafkaGroups groups;
+    private final int shards;
+    private final Configuration configuration;
+    private final TopicFeed topics = new TopicFeed();
+
+    private final ScheduledExecutorService maintenance =
+            Executors.newSingleThreadScheduledExecutor(ThreadUtils.createThreadFactory("mq-kafka-groups", true));
+
+    /** Separate from maintenance, where Kafka's coordinator waits for a write when a topic is deleted. */
+    private final ExecutorService writer =
+            Executors.newSingleThreadExecutor(ThreadUtils.createThreadFactory("mq-kafka-membership", true));
+
+    /** The coordinators that are starting, have failed to start, or accept requests. */
+    private final Map<Integer, CompletableFuture<Coordinator>> byShard = new ConcurrentHashMap<>();
+
+    /** The coordinators that have threads. Confined to the maintenance thread. */
+    private final Map<Integer, Coordinator> running = new HashMap<>();
+
+    Coordinators(Broker broker, Configuration configuration) {
+        this.groups = broker.groups().kafka();
+        this.shards = broker.leaderships().size();
+        this.configuration = configuration;
+        var unused = maintenance.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private GroupCoordinatorConfig config() {
+        int membersMax = configuration.get(LimitSettings.GROUP_MEMBERS_MAX);
+        int delay = Math.toIntExact(
+                configuration.get(KafkaSettings.INITIAL_REBALANCE_DELAY).toMillis());
+        return GroupCoordinatorConfig.fromProps(Map.ofEntries(
+                Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, 1),
+                Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_BACKGROUND_THREADS_CONFIG, 1),
+                Map.entry(GroupCoordinatorConfig.GROUP_INITIAL_REBALANCE_DELAY_MS_CONFIG, delay),
+                Map.entry(GroupCoordinatorConfig.GROUP_MAX_SIZE_CONFIG, membersMax),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, membersMax),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_SESSION_TIMEOUT_MS_CONFIG, (int)
+                        CONSUMER_SESSION.toMillis()),
+                Map.entry(
+                        GroupCoordinatorConfig.CONSUMER_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, CONSUMER_HEARTBEAT_MILLIS),
+                Map.entry(
+                        GroupCoordinatorConfig.CONSUMER_GROUP_MIN_HEARTBEAT_INTERVAL_MS_CONFIG,
+                        CONSUMER_HEARTBEAT_MILLIS),
+                // The coordinator forgets empty groups within KafkaMembers.EMPTY_GROUP_LIFETIME. That deletes no
+                // committed offset, because it has only copies.
+                Map.entry(GroupCoordinatorConfig.OFFSETS_RETENTION_MINUTES_CONFIG, 1),
+                Map.entry(GroupCoordinatorConfig.OFFSETS_RETENTION_CHECK_INTERVAL_MS_CONFIG, 60_000L)));
+    }
+
+    /** Returns the group's coordinator once it has started. The future fails if this node is not the coordinator. */
+    CompletableFuture<Coordinator> of(String group) {
+        return ofShard(groups.shardOf(group));
+    }
+
+    /** Returns the coordinators of all shards that this node leads. */
+    List<CompletableFuture<Coordinator>> all() {
+        return IntStream.range(0, shards)
+                .filter(groups::leads)
+                .mapToObj(this::ofShard)
+                .toList();
+    }
+
+    private CompletableFuture<Coordinator> ofShard(int shard) {
+        if (!groups.leads(shard)) {
+            return CompletableFuture.failedFuture(notCoordinator());
+        }
+        return byShard.computeIfAbsent(shard, this::start).thenApply(coordinator -> {
+            if (!isCurrent(coordinator)) {
+                throw notCoordinator();
+            }
+            return coordinator;
+        });
+    }
+
+    private static NotCoordinatorException notCoordinator() {
+        return new NotCoordinatorException(
+                "this node does not coordinate the group at the moment; find its coordinator");
+    }
+
+    private boolean isCurrent(Coordinator coordinator) {
+        return !coordinator.hasFailed() && groups.isCurrent(coordinator.epoch());
+    }
+
+    private CompletableFuture<Coordinator> start(int shard) {
+        return CompletableFuture.completedFuture(shard)
+                .thenComposeAsync(groups::elect, maintenance)
+                .thenComposeAsync(
+                        epoch -> {
+                            topics.update(groups.topics(), services());
+                            Coordinator coordinator = new Coordinator(epoch, config(), groups, writer);
+                            running.put(shard, coordinator);
+                            topics.introduce(coordinator.service());
+                            LOG.log(Level.INFO, "Coordinating the Kafka groups of shard {0}", shard);
+                            return coordinator.load().thenApply(loaded -> coordinator);
+                        },
+                        maintenance);
+    }
+
+    private List<GroupCoordinator> services() {
+        return running.values().stream().map(Coordinator::service).toList();
+    }
+
+    private void tick() {
+        try {
+            IntStream.range(0, shards).forEach(this::maintain);
+            groups.members().expire();
+            if (!running.isEmpty()) {
+                topics.update(groups.topics(), services());
+            }
+        } catch (RuntimeException e) {
+            // An exception would cancel the schedule.
+            LOG.log(Level.ERROR, "The maintenance of Kafka groups failed, and is tried again", e);
+        }
+    }
+
+    private void maintain(int shard) {
+        Coordinator coordinator = running.get(shard);
+        CompletableFuture<Coordinator> started = byShard.get(shard);
+        if (coordinator != null && !isCurrent(coordinator)) {
+            LOG.log(Level.INFO, "No longer coordinating the Kafka groups of shard {0}", shard);
+            stop(shard);
+        } else if (started != null && started.isCompletedExceptionally()) {
+            var unused = started.whenComplete((none, failure) -> LOG.log(
+                    Level.DEBUG,
+                    "The Kafka groups of shard {0} have no coordinator: {1}",
+                    shard,
+                    Failures.cause(failure)));
+            stop(shard);
+        } else if (groups.leads(shard) && groups.hasRecords(shard)) {
+            var unused = ofShard(shard);
+        }
+    }
+
+    private void stop(int shard) {
+        Coordinator coordinator = running.remove(shard);
+        if (coordinator != null) {
+            coordinator.close();
+        }
+        groups.members().forget(group -> groups.shardOf(group) == shard);
+        byShard.remove(shard);
+    }
+
+    @Override
+    public void close() {
+        maintenance.execute(() -> {
+            // From here on no coordinator can start.
+            maintenance.shutdownNow();
+            var unused = Thread.interrupted();
+            IntStream.range(0, shards).forEach(this::stop);
+            writer.shutdown();
+        });
+        try {
+            if (!maintenance.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.log(Level.WARNING, "The Kafka group coordinators did not stop in time");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

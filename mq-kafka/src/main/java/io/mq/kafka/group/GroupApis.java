@@ -1,0 +1,91 @@
+package io.mq.kafka.group;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.config.Configuration;
+import io.mq.core.error.BrokerException;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.api.Call;
+import io.mq.kafka.metadata.KafkaNodes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
+
+/** Lists all requests about groups, and tells clients where to send them. */
+public final class GroupApis implements AutoCloseable {
+
+    /**
+     * Java's client and librdkafka both give up at this code and show the message. They retry most other codes, or
+     * replace the message with their own.
+     */
+    private static final ApiError ONLY_GROUPS = new ApiError(
+            Errors.CLUSTER_AUTHORIZATION_FAILED,
+            "mq supports neither Kafka transactions nor share groups; remove transactional.id, and set processing.guarantee to at_least_once in Kafka Streams");
+
+    private final GroupRequests requests;
+    private final KafkaNodes nodes;
+
+    public GroupApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
+        this.requests = new GroupRequests(broker, new Coordinators(broker, configuration));
+        this.nodes = nodes;
+    }
+
+    public List<Api<?>> apis() {
+        return Stream.of(
+                        List.<Api<?>>of(
+                                Api.of(ApiKeys.FIND_COORDINATOR, 6, FindCoordinatorRequestData.class, this::find)),
+                        new MemberApis(requests).apis(),
+                        new OffsetApis(requests).apis(),
+                        new GroupAdminApis(requests).apis())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private CompletableFuture<FindCoordinatorResponseData> find(Call call, FindCoordinatorRequestData request) {
+        FindCoordinatorResponseData response = new FindCoordinatorResponseData();
+        if (call.version() >= FindCoordinatorRequest.MIN_BATCHED_VERSION) {
+            request.coordinatorKeys().forEach(key -> response.coordinators().add(find(call, request.keyType(), key)));
+        } else {
+            FindCoordinatorResponseData.Coordinator only = find(call, request.keyType(), request.key());
+            response.setErrorCode(only.errorCode())
+                    .setErrorMessage(only.errorMessage())
+                    .setNodeId(only.nodeId())
+                    .setHost(only.host())
+                    .setPort(only.port());
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    private FindCoordinatorResponseData.Coordinator find(Call call, byte type, String key) {
+        if (type != CoordinatorType.GROUP.id()) {
+            return refusal(key, ONLY_GROUPS);
+        }
+        String group = GroupRequests.nameOf(key);
+        try {
+            requests.session(call).requireVisible(group);
+        } catch (BrokerException e) {
+            return refusal(key, GroupRequests.errorOf(e));
+        }
+        return nodes.leaderOf(call, requests.groups().shardOf(group))
+                .map(node -> FindCoordinatorResponse.prepareCoordinatorResponse(Errors.NONE, key, node))
+                .orElseGet(() -> refusal(key, new ApiError(Errors.COORDINATOR_NOT_AVAILABLE)));
+    }
+
+    private static FindCoordinatorResponseData.Coordinator refusal(String key, ApiError error) {
+        return FindCoordinatorResponse.prepareCoordinatorResponse(error.error(), key, Node.noNode())
+                .setErrorMessage(error.messageWithFallback());
+    }
+
+    @Override
+    public void close() {
+        requests.coordinators().close();
+    }
+}

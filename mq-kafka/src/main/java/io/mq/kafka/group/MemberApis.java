@@ -1,0 +1,239 @@
+package io.mq.kafka.group;
+
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.session.KafkaGroupSession;
+import io.mq.kafka.api.Api;
+import io.mq.kafka.api.Call;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.requests.JoinGroupResponse;
+import org.apache.kafka.common.requests.LeaveGroupResponse;
+import org.apache.kafka.common.requests.SyncGroupRequest;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Joining, staying in and leaving a group, in the classic protocol and in the consumer protocol (KIP-848). */
+final class MemberApis {
+
+    private static final Logger LOG = System.getLogger(MemberApis.class.getName());
+
+    /** Clients may retry a refused join at once. */
+    private static final Duration REFUSAL_LOG_INTERVAL = Duration.ofSeconds(10);
+
+    private final GroupRequests requests;
+    private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
+
+    MemberApis(GroupRequests requests) {
+        this.requests = requests;
+    }
+
+    List<Api<?>> apis() {
+        return List.of(
+                Api.of(ApiKeys.JOIN_GROUP, 9, JoinGroupRequestData.class, this::join),
+                Api.of(ApiKeys.SYNC_GROUP, 5, SyncGroupRequestData.class, this::sync),
+                Api.of(ApiKeys.HEARTBEAT, 4, HeartbeatRequestData.class, this::heartbeat),
+                Api.of(ApiKeys.LEAVE_GROUP, 5, LeaveGroupRequestData.class, this::leave),
+                Api.of(
+                        ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                        1,
+                        ConsumerGroupHeartbeatRequestData.class,
+                        this::consumerHeartbeat));
+    }
+
+    private <T> CompletableFuture<T> asMember(
+            Call call, String group, Function<Coordinator, CompletableFuture<T>> action) {
+        CompletableFuture<T> response = requests.serve(call, group, KafkaGroupSession::requireMember, action);
+        // Kafka's coordinator never answers a request that the member has replaced by another.
+        call.onCancel(() -> response.completeExceptionally(Errors.NOT_COORDINATOR.exception()));
+        return response;
+    }
+
+    private MemberTracker track(Call call, String group, String memberId, String instanceId) {
+        return new MemberTracker(requests.broker(), call, group, memberId, instanceId);
+    }
+
+    private static int sizeOf(Message request, Call call) {
+        return request.size(new ObjectSerializationCache(), call.version());
+    }
+
+    private CompletableFuture<JoinGroupResponseData> join(Call call, JoinGroupRequestData data) {
+        JoinGroupRequestData request = new JoinGroupRequest(data, call.version()).data();
+        String group =
+                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
+        return asMember(call, group, coordinator -> {
+                    member.admit(sizeOf(request, call), Duration.ofMillis(request.sessionTimeoutMs()));
+                    return coordinator
+                            .service()
+                            .joinGroup(call.context(), request, BufferSupplier.NO_CACHING)
+                            .thenApply(response -> {
+                                member.answered(response.errorCode(), response.memberId());
+                                return response;
+                            });
+                })
+                .exceptionally(failure -> new JoinGroupResponseData()
+                        .setMemberId(request.memberId())
+                        .setErrorCode(refusal(failure).error().code()))
+                .thenApply(response -> new JoinGroupResponse(response, call.version()).data());
+    }
+
+    /** Also logs why mq has refused a member, because the classic protocol has no error messages. */
+    private ApiError refusal(Throwable failure) {
+        ApiError error = GroupRequests.errorOf(failure);
+        boolean isFull = Failures.hasReason(failure, Reason.LIMIT_REACHED);
+        long now = System.nanoTime();
+        long next = nextRefusalLogNanos.get();
+        if ((isFull || Failures.hasReason(failure, Reason.WRONG_ACK_MODE))
+                && now - next >= 0
+                && nextRefusalLogNanos.compareAndSet(next, now + REFUSAL_LOG_INTERVAL.toNanos())) {
+            LOG.log(Level.WARNING, "A Kafka client cannot join its group: {0}", error.message());
+        }
+        return isFull ? new ApiError(Errors.GROUP_MAX_SIZE_REACHED, error.message()) : error;
+    }
+
+    private CompletableFuture<SyncGroupResponseData> sync(Call call, SyncGroupRequestData request) {
+        if (!new SyncGroupRequest(request, call.version()).areMandatoryProtocolTypeAndNamePresent()) {
+            return CompletableFuture.completedFuture(
+                    new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code()));
+        }
+        String group =
+                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
+        return asMember(call, group, coordinator -> {
+                    member.grow(sizeOf(request, call));
+                    return coordinator
+                            .service()
+                            .syncGroup(call.context(), request, BufferSupplier.NO_CACHING)
+                            .thenApplyAsync(
+                                    response -> {
+                                        if (response.errorCode() == Errors.NONE.code()) {
+                                            member.assigned(response.protocolType(), response.assignment());
+                                        }
+                                        return response;
+                                    },
+                                    call.worker());
+                })
+                .exceptionally(failure -> new SyncGroupResponseData()
+                        .setErrorCode(refusal(failure).error().code()));
+    }
+
+    private CompletableFuture<HeartbeatResponseData> heartbeat(Call call, HeartbeatRequestData request) {
+        String group =
+                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
+        return asMember(
+                        call,
+                        group,
+                        coordinator -> coordinator
+                                .service()
+                                .heartbeat(call.context(), request)
+                                .thenComposeAsync(
+                                        response -> member.heard(response.errorCode(), coordinator)
+                                                .thenApply(done -> response),
+                                        call.worker()))
+                .exceptionally(failure -> new HeartbeatResponseData()
+                        .setErrorCode(refusal(failure).error().code()));
+    }
+
+    private CompletableFuture<LeaveGroupResponseData> leave(Call call, LeaveGroupRequestData data) {
+        String group = data.setGroupId(GroupRequests.nameOf(data.groupId())).groupId();
+        LeaveGroupRequestData request = new LeaveGroupRequestData().setGroupId(group);
+        request.setMembers(
+                call.version() >= 3
+                        ? data.members()
+                        : List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(data.memberId())));
+        return asMember(call, group, coordinator -> coordinator.service().leaveGroup(call.context(), request))
+                .thenApply(response -> {
+                    response.members().stream()
+                            .filter(each -> each.errorCode() == Errors.NONE.code())
+                            .forEach(each -> requests.groups()
+                                    .members()
+                                    .leave(group, each.memberId(), Objects.toString(each.groupInstanceId(), "")));
+                    return new LeaveGroupResponse(response, call.version()).data();
+                })
+                .exceptionally(failure -> new LeaveGroupResponseData().setErrorCode(GroupRequests.codeOf(failure)));
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
+            Call call, ConsumerGroupHeartbeatRequestData request) {
+        String group =
+                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        return asMember(call, group, coordinator -> consumerHeartbeat(call, coordinator, request))
+                .exceptionally(failure -> {
+                    ApiError error = refusal(failure);
+                    // Java's client would call the code for a group of another kind an unexpected error.
+                    Errors code = error.is(Errors.INCONSISTENT_GROUP_PROTOCOL) ? Errors.INVALID_REQUEST : error.error();
+                    return new ConsumerGroupHeartbeatResponseData()
+                            .setErrorCode(code.code())
+                            .setErrorMessage(error.message());
+                });
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
+            Call call, Coordinator coordinator, ConsumerGroupHeartbeatRequestData request) {
+        KafkaGroupSession session = requests.session(call);
+        List<String> topics = Objects.requireNonNullElse(request.subscribedTopicNames(), List.of());
+        if (!topics.stream().allMatch(session::seesTopic)) {
+            throw new TopicAuthorizationException("the subscription has a topic without a permission for this user");
+        }
+        MemberTracker member = track(call, request.groupId(), request.memberId(), request.instanceId());
+        boolean isJoining = request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH;
+        if (isJoining) {
+            member.admit(sizeOf(request, call), Coordinators.CONSUMER_SESSION);
+        } else if (request.memberEpoch() > 0) {
+            member.grow(sizeOf(request, call));
+        }
+        return coordinator
+                .service()
+                .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
+                .thenComposeAsync(
+                        response -> report(request, response, member, coordinator)
+                                .thenApply(done -> {
+                                    if (response.assignment() != null) {
+                                        member.assigned(response.memberId(), response.assignment());
+                                    }
+                                    return response;
+                                }),
+                        call.worker());
+    }
+
+    private CompletableFuture<Void> report(
+            ConsumerGroupHeartbeatRequestData request,
+            ConsumerGroupHeartbeatResponseData response,
+            MemberTracker member,
+            Coordinator coordinator) {
+        if (request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH) {
+            member.answered(response.errorCode(), response.memberId());
+        } else if (request.memberEpoch() == ConsumerGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH
+                && response.errorCode() == Errors.NONE.code()) {
+            requests.groups().members().leave(request.groupId(), request.memberId(), "");
+        } else {
+            return member.heard(response.errorCode(), coordinator);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+}

@@ -1,0 +1,163 @@
+package io.mq.kafka.group;
+
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.session.KafkaGroupSession;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.kafka.api.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+
+/** Answers OffsetFetch from the group's offsets in mq, after every earlier commit has reached this node. */
+final class OffsetFetcher {
+
+    /** The heap that one offset takes in a response, excluding its metadata. */
+    private static final int OFFSET_BYTES = 100;
+
+    private final GroupRequests requests;
+    private final KafkaGroups groups;
+
+    OffsetFetcher(GroupRequests requests) {
+        this.requests = requests;
+        this.groups = requests.groups();
+    }
+
+    CompletableFuture<OffsetFetchResponseData> fetch(Call call, OffsetFetchRequestData request) {
+        List<OffsetFetchRequestGroup> wanted =
+                call.version() >= OffsetFetchRequest.BATCH_MIN_VERSION ? request.groups() : List.of(onlyGroup(request));
+        return GroupRequests.all(
+                        wanted.stream().map(group -> fetch(call, group)).toList())
+                .thenApply(answers -> new OffsetFetchResponse.Builder(answers)
+                        .build(call.version())
+                        .data());
+    }
+
+    private static OffsetFetchRequestGroup onlyGroup(OffsetFetchRequestData request) {
+        return new OffsetFetchRequestGroup()
+                .setGroupId(request.groupId())
+                .setTopics(
+                        request.topics() == null
+                                ? null
+                                : request.topics().stream()
+                                        .map(topic -> new OffsetFetchRequestTopics()
+                                                .setName(topic.name())
+                                                .setPartitionIndexes(topic.partitionIndexes()))
+                                        .toList());
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(Call call, OffsetFetchRequestGroup wanted) {
+        String group = GroupRequests.nameOf(wanted.groupId());
+        return requests.serve(call, group, KafkaGroupSession::requireVisible, coordinator -> {
+                    groups.requireLogGroup(group);
+                    return validateMember(call, coordinator, group, wanted)
+                            .thenCompose(valid -> coordinator.afterCommits(group))
+                            .thenCompose(stored -> catchUp(wanted.topics()))
+                            .thenApplyAsync(done -> read(call, group, wanted.topics()), call.worker());
+                })
+                .thenApply(topics -> new OffsetFetchResponseGroup()
+                        .setGroupId(wanted.groupId())
+                        .setTopics(topics))
+                .exceptionally(failure -> OffsetFetchResponse.groupError(
+                        wanted, GroupRequests.errorOf(failure).error(), call.version()));
+    }
+
+    /** Only members in the consumer protocol identify themselves. */
+    private static CompletableFuture<Void> validateMember(
+            Call call, Coordinator coordinator, String group, OffsetFetchRequestGroup wanted) {
+        if (wanted.memberId() == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        OffsetFetchRequestGroup probe = new OffsetFetchRequestGroup()
+                .setGroupId(group)
+                .setMemberId(wanted.memberId())
+                .setMemberEpoch(wanted.memberEpoch())
+                .setTopics(List.of());
+        return coordinator
+                .service()
+                .fetchOffsets(call.context(), probe, true)
+                .thenAccept(answer -> Errors.forCode(answer.errorCode()).maybeThrow());
+    }
+
+    /** Waits only for the shards of the wanted partitions, so that the outage of one shard stops no other consumers. */
+    private CompletableFuture<Void> catchUp(List<OffsetFetchRequestTopics> wanted) {
+        if (wanted == null) {
+            return requests.broker().caughtUp();
+        }
+        List<PartitionId> partitions = new ArrayList<>();
+        for (OffsetFetchRequestTopics each : wanted) {
+            Optional<Topic> topic = requests.broker().topics().find(each.name());
+            for (int partition : each.partitionIndexes()) {
+                if (topic.isEmpty() || partition < 0 || partition >= topic.get().partitions()) {
+                    // This node may not have heard of the partition yet.
+                    return requests.broker().caughtUp();
+                }
+                partitions.add(topic.get().partition(partition));
+            }
+        }
+        return groups.caughtUp(partitions);
+    }
+
+    /** @param wanted null for all offsets of the group */
+    private List<OffsetFetchResponseTopics> read(Call call, String group, List<OffsetFetchRequestTopics> wanted) {
+        KafkaGroupSession session = requests.session(call);
+        List<OffsetFetchResponseTopics> topics = wanted == null
+                ? readAll(session, group)
+                : wanted.stream().map(topic -> read(session, group, topic)).toList();
+        long bytes = topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(partition -> OFFSET_BYTES + 3L * partition.metadata().length())
+                .sum();
+        GroupRequests.reserve(call, bytes);
+        return topics;
+    }
+
+    private List<OffsetFetchResponseTopics> readAll(KafkaGroupSession session, String group) {
+        Map<String, OffsetFetchResponseTopics> byName = new LinkedHashMap<>();
+        groups.offsets(group).stream()
+                .sorted(Comparator.comparing(GroupOffset::partition))
+                .forEach(offset -> requests.broker()
+                        .topics()
+                        .find(offset.partition().topicId())
+                        .filter(topic -> session.seesTopic(topic.name()))
+                        .ifPresent(topic -> byName.computeIfAbsent(
+                                        topic.name(), name -> new OffsetFetchResponseTopics().setName(name))
+                                .partitions()
+                                .add(describe(offset.partition().partition(), Optional.of(offset)))));
+        return List.copyOf(byName.values());
+    }
+
+    private OffsetFetchResponseTopics read(KafkaGroupSession session, String group, OffsetFetchRequestTopics wanted) {
+        Errors error = session.seesTopic(wanted.name()) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
+        Optional<Topic> topic = requests.broker().topics().find(wanted.name()).filter(found -> error == Errors.NONE);
+        OffsetFetchResponseTopics answer = new OffsetFetchResponseTopics().setName(wanted.name());
+        for (int partition : wanted.partitionIndexes()) {
+            Optional<GroupOffset> offset = topic.filter(found -> partition >= 0 && partition < found.partitions())
+                    .flatMap(found -> groups.offset(group, found.partition(partition)));
+            answer.partitions().add(describe(partition, offset).setErrorCode(error.code()));
+        }
+        return answer;
+    }
+
+    private static OffsetFetchResponsePartitions describe(int partition, Optional<GroupOffset> offset) {
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset.map(GroupOffset::offset).orElse(OffsetFetchResponse.INVALID_OFFSET))
+                .setMetadata(offset.map(GroupOffset::metadata).orElse(OffsetFetchResponse.NO_METADATA));
+    }
+}

@@ -1,0 +1,187 @@
+package io.mq.kafka.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.access.AccessRule;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Subject;
+import io.mq.core.broker.group.GroupDescription;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.TopicConfig;
+import io.mq.kafka.RawClient;
+import io.mq.kafka.TestKafka;
+import io.mq.kafka.TestUsers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The bridge between Kafka's coordinator and mq's groups, one request at a time. */
+class CoordinatorTest {
+
+    @RegisterExtension
+    final TestKafka kafka = TestKafka.with();
+
+    @BeforeEach
+    void createTopic() {
+        kafka.broker().topics().create("t", 1, TopicConfig.DEFAULTS).join();
+    }
+
+    private ClassicMember member(String group) {
+        return new ClassicMember(kafka.connect(), group, "t");
+    }
+
+    private GroupDescription describe(String group) {
+        return kafka.broker().groups().describe(group);
+    }
+
+    private OptionalLong committed(String group) {
+        return describe(group).partitions().get(0).committed();
+    }
+
+    private KafkaGroups groups() {
+        return kafka.broker().groups().kafka();
+    }
+
+    @Test
+    void commitsMayMoveBackwardAndBeyondTheEnd() {
+        ClassicMember member = member("g").join();
+        assertThat(member.commit(100)).isEqualTo(Errors.NONE);
+        assertThat(committed("g")).hasValue(100);
+        assertThat(member.commit(7)).isEqualTo(Errors.NONE);
+        assertThat(committed("g")).hasValue(7);
+    }
+
+    @Test
+    void refusedCommitsChangeNothing() {
+        ClassicMember member = member("g").join();
+        member.commit(1);
+        assertThat(member.commit(2, member.generation() + 1, "")).isEqualTo(Errors.ILLEGAL_GENERATION);
+        assertThat(member.commit(2, member.generation(), "x".repeat(5000))).isEqualTo(Errors.OFFSET_METADATA_TOO_LARGE);
+        assertThat(member("g").commit(2)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(new ClassicMember(kafka.connect(), "g", "missing").commit(2))
+                .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(committed("g")).hasValue(1);
+    }
+
+    @Test
+    void memberKeepsItsGenerationAndOffsetAcrossARestart() throws IOException {
+        ClassicMember member = member("g").join();
+        member.commit(3);
+        kafka.restart();
+
+        assertThat(member.through(kafka.connect()).heartbeat()).isEqualTo(Errors.NONE);
+        assertThat(committed("g")).hasValue(3);
+        assertThat(describe("g").partitions().get(0).owner()).isPresent();
+        assertThat(member.commit(4)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void deposedCoordinatorIsReplacedAndKeepsItsMembers() {
+        ClassicMember member = member("g").join();
+        groups().elect(0).join();
+
+        await().until(() -> member.commit(5) == Errors.NONE);
+        assertThat(member.heartbeat()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void recordsThatCannotBeReplayedOnlyMakeMembersJoinAgain() {
+        ClassicMember member = member("g").join();
+        member.commit(3);
+        CoordinatorEpoch epoch = groups().elect(0).join();
+        groups().write(epoch, List.of(new MembershipRecord("junk", 99, ByteBuffer.allocate(3))))
+                .join();
+
+        await().until(() -> member.heartbeat() == Errors.UNKNOWN_MEMBER_ID);
+        assertThat(committed("g")).hasValue(3);
+        assertThat(member("g").join().commit(4)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void groupWithKafkaMembersCanBeNeitherSoughtNorDeleted() {
+        ClassicMember member = member("g").join();
+        member.commit(0);
+        SeekRequest seek = new SeekRequest("g", "t", OptionalInt.empty(), StartPosition.EARLIEST, false);
+        assertThatThrownBy(() -> kafka.broker().groups().seek(seek).join()).hasMessageContaining("Kafka clients");
+        assertThatThrownBy(() -> kafka.broker().groups().delete("g").join()).hasMessageContaining("has members");
+
+        assertThat(member.leave()).isEqualTo(Errors.NONE);
+        assertThat(kafka.broker().groups().seek(seek).join()).hasSize(1);
+        assertThat(kafka.broker().groups().delete("g").join()).isTrue();
+    }
+
+    @Test
+    void queueGroupsAreRefused() {
+        kafka.broker().groups().configurer().requireQueue("jobs").join();
+        assertThat(member("jobs").tryJoin()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
+        assertThat(member("jobs").commit(0)).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @Test
+    void groupIdsAreEscaped() {
+        member("my group/1").join().commit(0);
+        assertThat(committed("my_20group_2F1")).hasValue(0);
+        assertThat(member("").tryJoin()).isEqualTo(Errors.INVALID_GROUP_ID);
+    }
+
+    @Test
+    void membersAreRefusedWhenTheirMemoryIsUsedUp() {
+        ClassicMember member = member("g");
+        ClassicMember present = member("other").join();
+        assertThat(member.heartbeat()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        MemoryAccount account = kafka.broker().memory().account(Share.CONNECTIONS);
+        long taken = account.limit() / 4 * 3;
+        account.charge(taken);
+        assertThat(member.tryJoin()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(present.heartbeat()).isEqualTo(Errors.NONE);
+
+        account.release(taken);
+        member.join();
+    }
+
+    @Test
+    void transactionsHaveNoCoordinator() {
+        FindCoordinatorResponseData response = kafka.connect()
+                .call(new FindCoordinatorRequestData().setKeyType((byte) 1).setKey("tx"), 3);
+        assertThat(response.errorMessage()).contains("transactional.id");
+    }
+
+    @Test
+    void onlyMembersRewindWithoutThePermissionToSeek() throws IOException {
+        TestUsers.addUser(kafka, "app");
+        rule(true, "consume topic:t");
+        rule(true, "consume group:g");
+        kafka.set("mq.access.sign-in=required").restart();
+        RawClient client = kafka.connect();
+        TestUsers.plain(client, "app", TestUsers.PASSWORD);
+
+        ClassicMember outsider = new ClassicMember(client, "g", "t");
+        assertThat(outsider.commit(9)).isEqualTo(Errors.NONE);
+        assertThat(outsider.commit(8)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+        ClassicMember member = new ClassicMember(client, "g", "t").join();
+        assertThat(member.commit(7)).isEqualTo(Errors.NONE);
+        rule(false, "seek group:g");
+        assertThat(member.commit(6)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+        assertThat(committed("g")).hasValue(7);
+    }
+
+    private void rule(boolean allows, String permission) {
+        TestUsers.put(kafka, new AccessRule(allows, Subject.user("app"), Permission.parse(permission)).toEntry());
+    }
+}
