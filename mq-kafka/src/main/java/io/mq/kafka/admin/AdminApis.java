@@ -14,6 +14,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,6 +25,7 @@ public final class AdminApis {
     private final TopicChanges topics;
     private final ConfigChanges settings;
     private final ConfigDescriptions descriptions;
+    private final LogDirs logDirs;
 
     public AdminApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         TopicConfigs configs = new TopicConfigs(broker.topics().defaults());
@@ -31,6 +33,7 @@ public final class AdminApis {
         this.topics = new TopicChanges(broker.topics(), nodes, configs, changes);
         this.settings = new ConfigChanges(topics, configs, changes);
         this.descriptions = new ConfigDescriptions(configuration, nodes, configs);
+        this.logDirs = new LogDirs(broker.status());
     }
 
     public List<Api<?>> apis() {
@@ -41,6 +44,7 @@ public final class AdminApis {
                 Api.of(ApiKeys.DESCRIBE_CONFIGS, 4, DescribeConfigsRequestData.class, descriptions::describe),
                 Api.of(ApiKeys.ALTER_CONFIGS, 2, AlterConfigsRequestData.class, settings::replace),
                 Api.of(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, IncrementalAlterConfigsRequestData.class, settings::edit),
+                Api.of(ApiKeys.DESCRIBE_LOG_DIRS, 4, DescribeLogDirsRequestData.class, logDirs::describe),
                 Api.of(ApiKeys.DESCRIBE_ACLS, 3, DescribeAclsRequestData.class, AdminApis::describeAcls));
     }
 

@@ -3,18 +3,22 @@ package io.mq.kafka.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mq.batch.Record;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.metadata.TopicIds;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -27,10 +31,13 @@ import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
@@ -320,6 +327,26 @@ class TopicAdministrationTest {
         assertThat(deleted.responses())
                 .map(topic -> Errors.forCode(topic.errorCode()))
                 .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    @Test
+    void logDirectoryListsThePartitionsWithTheirSizes() throws Exception {
+        create(new NewTopic("sized", 2, (short) 1));
+        Record record = new Record(Optional.empty(), ByteBuffer.allocate(100), List.of());
+        kafka.broker()
+                .publisher()
+                .publish(new PublishRequest("sized", OptionalInt.of(1), record, false, Optional.empty()))
+                .join();
+        int broker = admin.describeCluster().controller().get().id();
+
+        Map<String, LogDirDescription> directories =
+                admin.describeLogDirs(List.of(broker)).allDescriptions().get().get(broker);
+
+        Map<TopicPartition, ReplicaInfo> replicas = directories
+                .get(kafka.broker().status().dataDirectory().toString())
+                .replicaInfos();
+        assertThat(replicas.get(new TopicPartition("sized", 1)).size())
+                .isGreaterThan(replicas.get(new TopicPartition("sized", 0)).size() + 100);
     }
 
     @Test

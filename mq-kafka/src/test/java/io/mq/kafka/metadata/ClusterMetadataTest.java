@@ -63,7 +63,11 @@ class ClusterMetadataTest {
                                 .toList());
             });
 
-            cluster.stop(cluster.leader(0));
+            Member deaf = cluster.leader(0);
+            deaf.server().close();
+            eventually(() -> leaderWithoutListenerIsReported(deaf));
+
+            cluster.stop(deaf);
             eventually(this::nodeWithoutAMajoritySendsClientsElsewhere);
         }
     }
@@ -163,6 +167,18 @@ class ClusterMetadataTest {
         });
 
         assertThat(errors).isSubsetOf(Errors.NONE, Errors.LEADER_NOT_AVAILABLE);
+    }
+
+    private void leaderWithoutListenerIsReported(Member deaf) throws IOException {
+        if (!cluster.leader(0).equals(deaf)) {
+            deaf.broker().cluster().transfer("0", deaf.node().nodeId()).join();
+        }
+        MetadataResponseData response = metadata(follower(), "orders", false);
+
+        assertThat(response.brokers()).hasSize(1);
+        assertThat(response.topics().find("orders").partitions().get(0).errorCode())
+                .isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
+        assertThat(follower().broker().status().warnings()).anyMatch(warning -> warning.contains("set mq.kafka.addr"));
     }
 
     private void nodeWithoutAMajoritySendsClientsElsewhere() throws IOException {

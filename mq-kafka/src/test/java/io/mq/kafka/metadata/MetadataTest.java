@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.kafka.TestKafka;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -125,6 +126,16 @@ class MetadataTest {
 
         assertThat(errors(request(name))).containsExactly(Errors.NONE);
         assertThat(kafka.broker().topics().find(name)).map(Topic::partitions).hasValue(1);
+    }
+
+    @Test
+    void settingForbidsCreation() throws IOException {
+        kafka.set("mq.kafka.auto-create-topics=false").restart();
+        try {
+            assertThat(errors(request("unwanted"))).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        } finally {
+            kafka.set("mq.kafka.auto-create-topics=true").restart();
+        }
     }
 
     @Test
