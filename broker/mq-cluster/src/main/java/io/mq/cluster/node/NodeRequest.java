@@ -221,6 +221,23 @@ sealed interface NodeRequest {
         }
     }
 
+    /**
+     * Reads from a compacted log, for a repair, as {@code LogDamage.readBatches} describes. The response is empty at the
+     * end of the segment. Versions before 0.5.0 respond with an error.
+     */
+    record ReadBatches(String shard, PartitionId log, long offset, long horizon, int position) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(18);
+            out.writeUTF(shard);
+            out.writeInt(log.topicId());
+            out.writeInt(log.partition());
+            out.writeLong(offset);
+            out.writeLong(horizon);
+            out.writeInt(position);
+        }
+    }
+
     /** Requests the node's time. {@code ClusterClock} defines the response. Versions before 0.5.0 send an error. */
     record AskTime() implements NodeRequest {
         @Override
@@ -258,6 +275,13 @@ sealed interface NodeRequest {
             case 16 -> new DisconnectClient(in.readUTF());
             case 17 ->
                 new ReadSegment(in.readUTF(), new PartitionId(in.readInt(), in.readInt()), in.readLong(), in.readInt());
+            case 18 ->
+                new ReadBatches(
+                        in.readUTF(),
+                        new PartitionId(in.readInt(), in.readInt()),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readInt());
             case 20 -> new AskTime();
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };

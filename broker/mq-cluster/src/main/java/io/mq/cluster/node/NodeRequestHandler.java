@@ -83,6 +83,8 @@ final class NodeRequestHandler {
             return components(read.shard()).snapshotServer().read(read);
         } else if (request instanceof NodeRequest.ReadSegment read) {
             return ReplicaSegments.answer(components(read.shard()), read);
+        } else if (request instanceof NodeRequest.ReadBatches read) {
+            return ReplicaSegments.answer(components(read.shard()), read);
         } else if (request instanceof NodeRequest.CloseSnapshot close) {
             components(close.shard()).snapshotServer().release(close);
         } else if (request instanceof NodeRequest.Join join) {

@@ -4,14 +4,18 @@ import io.mq.cluster.ratis.ShardReplica;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.file.BulkInput;
 import io.mq.core.message.PartitionId;
+import io.mq.core.storage.DamagedSegment.OtherVersion;
+import io.mq.core.storage.LogDamage;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -36,6 +40,24 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
     }
 
     static byte[] answer(ShardComponents shard, NodeRequest.ReadSegment request) throws IOException {
+        return answer(
+                shard,
+                request.log(),
+                (log, target) -> log.readSegment(request.baseOffset(), request.position(), target));
+    }
+
+    static byte[] answer(ShardComponents shard, NodeRequest.ReadBatches request) throws IOException {
+        return answer(
+                shard,
+                request.log(),
+                (log, target) -> log.readBatches(request.offset(), request.horizon(), request.position(), target));
+    }
+
+    private interface Read {
+        void run(LogDamage log, ByteBuffer target) throws IOException;
+    }
+
+    private static byte[] answer(ShardComponents shard, PartitionId id, Read read) throws IOException {
         if (shard.checksums().whyDiverged().isPresent()) {
             throw new IOException("its replica has diverged");
         }
@@ -43,9 +65,9 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
         ByteBuffer target = ByteBuffer.wrap(bytes);
         // An installation empties the state for a while, but keeps files that may be the last copies.
         boolean isInstalling = shard.fetcher().isFetching();
-        Optional<SegmentLog> log = shard.data().state().logs().find(request.log());
+        Optional<SegmentLog> log = shard.data().state().logs().find(id);
         if (log.isPresent()) {
-            log.get().damage().readSegment(request.baseOffset(), request.position(), target);
+            read.run(log.get().damage(), target);
         } else if (isInstalling) {
             throw new IOException("it is installing a Raft snapshot");
         }
@@ -55,19 +77,39 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
     @Override
     public List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) throws IOException {
         ShardReplica replica = shards.get(shard).replica();
+        return others(replica).stream()
+                .map(peerId -> new SegmentCopy(
+                        placeOf(peerId),
+                        baseOffset,
+                        () -> new Download(
+                                peerId, at -> new NodeRequest.ReadSegment(replica.shard(), log, baseOffset, at))))
+                .toList();
+    }
+
+    @Override
+    public Map<String, OtherVersion> versions(int shard, PartitionId log, long horizon) throws IOException {
+        ShardReplica replica = shards.get(shard).replica();
+        Map<String, OtherVersion> versions = new TreeMap<>();
+        for (String peerId : others(replica)) {
+            versions.put(
+                    placeOf(peerId),
+                    offset -> new Download(
+                            peerId, at -> new NodeRequest.ReadBatches(replica.shard(), log, offset, horizon, at)));
+        }
+        return versions;
+    }
+
+    private List<String> others(ShardReplica replica) throws IOException {
         // While Ratis reopens a log, it first has no such group, and then a group without members.
         Set<String> members = replica.exists() ? replica.status().replicas() : Set.of();
         if (members.isEmpty()) {
             throw new IOException("this node does not know the shard's replicas yet");
         }
-        return members.stream()
-                .filter(peerId -> !peerId.equals(ownPeerId))
-                .map(peerId -> new SegmentCopy(
-                        "node '%s'".formatted(ClusterIdentity.nodeOf(peerId)),
-                        baseOffset,
-                        () -> new Download(
-                                peerId, at -> new NodeRequest.ReadSegment(replica.shard(), log, baseOffset, at))))
-                .toList();
+        return members.stream().filter(peerId -> !peerId.equals(ownPeerId)).toList();
+    }
+
+    private static String placeOf(String peerId) {
+        return "node '%s'".formatted(ClusterIdentity.nodeOf(peerId));
     }
 
     private final class Download extends BulkInput {

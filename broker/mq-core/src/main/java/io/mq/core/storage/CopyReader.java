@@ -55,8 +55,7 @@ final class CopyReader implements Closeable {
             skipHole();
             header = peekHeader();
         }
-        if (header.headerDamage().isPresent()
-                || (isAfterHole ? header.baseOffset() <= offset : header.baseOffset() != offset)) {
+        if (header.headerDamage().isPresent() || !isExpected(header, isAfterHole)) {
             throw new DamagedSegment.DamagedCopyException("the copy is damaged at offset " + offset);
         }
         int size = RecordBatch.frameSize(header.bytes(), 0);
@@ -68,6 +67,15 @@ final class CopyReader implements Closeable {
         position += size;
         offset = header.nextOffset();
         return Optional.of(found);
+    }
+
+    private boolean isExpected(RecordBatch header, boolean isAfterHole) {
+        if (isAfterHole) {
+            return header.baseOffset() > offset;
+        }
+        // In a compacted log, the first batch may also span earlier offsets.
+        return header.baseOffset() == offset
+                || (position == 0 && header.baseOffset() < offset && offset < header.nextOffset());
     }
 
     private RecordBatch peekHeader() throws IOException {

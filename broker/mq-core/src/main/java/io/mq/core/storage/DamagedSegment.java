@@ -36,6 +36,13 @@ public final class DamagedSegment {
         InputStream open() throws IOException;
     }
 
+    /** The same log on a replica that has compacted it differently. */
+    @FunctionalInterface
+    public interface OtherVersion {
+        /** Opens the batches from the one that contains an offset to the end of its segment. They may be empty. */
+        InputStream openAt(long offset) throws IOException;
+    }
+
     /** A copy could be read, but it is damaged too. */
     public static final class DamagedCopyException extends IOException {
         DamagedCopyException(String message) {
@@ -145,6 +152,28 @@ public final class DamagedSegment {
             // The copy may be sound, so the messages must not count as lost.
             throw new IOException("the batches are still unreadable after their repair; check this node's disk");
         }
+    }
+
+    /** Returns whether a {@link #rebuild} is needed for retained offsets, and no replay writes to the segment. */
+    public boolean mayRebuild() {
+        return log.isComplete(segment) && !retainedRanges().isEmpty();
+    }
+
+    /**
+     * Writes a replacement that has another replica's batches for all damaged offsets. The caller must close it.
+     *
+     * @param other must have no value that a tombstone deletes which this replica may have removed
+     */
+    public SegmentRewrite rebuild(OtherVersion other, BatchEncryption encryption, boolean isEncrypted)
+            throws IOException {
+        // An unreachable replica must not cost a copy of the sound batches at every attempt.
+        long first = Math.max(log.start(), retainedRanges().get(0).from());
+        try (InputStream probe = other.openAt(first)) {
+            if (probe.read() < 0) {
+                throw new DamagedCopyException("the copy ends at offset " + first);
+            }
+        }
+        return new SegmentRebuild(log, segment, encryption, isEncrypted).run(ranges(), other);
     }
 
     /**

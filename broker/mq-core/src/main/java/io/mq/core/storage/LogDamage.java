@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.TieredSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -147,10 +148,41 @@ public final class LogDamage {
     /** Reads unverified bytes of an original segment for another replica. Reads nothing if there is no such segment. */
     public void readSegment(long baseOffset, int position, ByteBuffer target) throws IOException {
         LogSegment segment = segments.segmentFor(baseOffset);
-        int rest = segment.size() - position;
-        if (segment.version().equals(SegmentVersion.original(baseOffset)) && position >= 0 && rest > 0) {
+        if (segment.version().equals(SegmentVersion.original(baseOffset)) && position >= 0) {
+            read(segment, position, target);
+        }
+    }
+
+    /**
+     * Reads unverified bytes of a compacted log for another replica, up to the end of a segment. That replica verifies
+     * each batch, so it also notices if the segment is replaced between two reads.
+     *
+     * @param horizon the offset before which the other replica may have removed tombstones
+     * @param position the distance from the start of the batch that contains {@code offset}
+     * @throws IOException also if the batches may have values that those tombstones had deleted
+     */
+    public void readBatches(long offset, long horizon, int position, ByteBuffer target) throws IOException {
+        if (offset < horizon && Math.max(log.cleanPoint(), log.start()) < horizon) {
+            throw new IOException("it has not compacted the partition up to offset %d yet".formatted(horizon));
+        }
+        LogSegment segment = segments.segmentFor(offset);
+        if (segment.baseOffset() <= offset && offset < log.end() && position >= 0) {
+            long first;
+            try {
+                first = segment.positionOf(offset);
+            } catch (CorruptFileException | NoSuchFileException e) {
+                report(segment, e);
+                return;
+            }
+            read(segment, first + position, target);
+        }
+    }
+
+    private void read(LogSegment segment, long position, ByteBuffer target) throws IOException {
+        long rest = segment.size() - position;
+        if (rest > 0) {
             try (OpenFiles.Lease lease = storage.files().acquire(segment.file())) {
-                lease.file().readFully(target.limit(Math.min(target.limit(), rest)), position);
+                lease.file().readFully(target.limit((int) Math.min(target.limit(), rest)), position);
             } catch (IOException e) {
                 report(segment, e);
                 throw e;

@@ -415,6 +415,12 @@ final class LogSegment {
         return scanner.position();
     }
 
+    int positionOf(long offset) throws IOException {
+        try (OpenFiles.Lease lease = files.acquire(file)) {
+            return find(lease, offset, size);
+        }
+    }
+
     /** Returns a scanner positioned at or before the batch that contains {@code offset}. */
     private BatchScanner scannerBefore(OpenFiles.Lease lease, long offset, int end) throws IOException {
         Map.Entry<Long, Integer> resume = resumePositions.floorEntry(offset);

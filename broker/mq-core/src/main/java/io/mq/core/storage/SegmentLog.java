@@ -202,7 +202,7 @@ public final class SegmentLog {
         if (batch.declaresNoTtl()) {
             withoutTtl.add(baseOffset, baseOffset + batch.count());
         }
-        batch.stamp(baseOffset, leaderEpoch);
+        batch.stamp(baseOffset);
         active.reserve(batch);
         if (pending == null) {
             pending = new PendingBatches();

@@ -6,6 +6,7 @@ import static io.mq.core.broker.shard.ShardDataFixture.payloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
@@ -34,10 +35,12 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.Cleanings;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.PlainSegmentRewrite;
 import io.mq.core.storage.Scrubber;
+import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -444,6 +448,84 @@ class RaftSnapshotTest {
                 .isEqualTo(payloads(sender.fixture.log(topic.partition(0))));
     }
 
+    /** Merges the node's closed segments from one to another, and returns the offset after them. */
+    private long clean(Node node, int first, int last, LongPredicate isKept) throws IOException {
+        SegmentLog own = node.fixture.log(topic.partition(0));
+        long end = own.closedSegments().get(last).endOffset();
+        Cleanings.clean(
+                node.fixture.data().checkpointer(),
+                own,
+                own.closedSegments().get(first).baseOffset(),
+                end,
+                isKept);
+        assertThat(own.beginCleaning().advanceCleanPoint(end)).isTrue();
+        return end;
+    }
+
+    private void assertSameFilesAsSender() throws IOException {
+        SegmentLog own = receiver.fixture.log(topic.partition(0));
+        assertThat(Cleanings.offsets(own)).isEqualTo(Cleanings.offsets(sender.fixture.log(topic.partition(0))));
+        assertThat(receiver.segments()).isEqualTo(sender.segments());
+        assertThat(own.cleanPoint()).isZero();
+    }
+
+    @Test
+    void receiverEndsUpWithExactlyTheSendersVersionsAndReusesEqualOnes() throws IOException {
+        publish("n", 60);
+        sender.fixture.data().checkpoint();
+        catchUp(receiver);
+        clean(sender, 0, 1, offset -> offset % 2 == 0);
+        clean(receiver, 0, 1, offset -> offset % 2 == 0);
+        clean(sender, 1, 2, offset -> offset % 3 == 0);
+        clean(receiver, 2, 3, offset -> offset % 5 == 0);
+        commit(ShardDataFixture.append(topic.partition(0), "last"));
+        long different = sender.disk.size(sender.segments().get(1))
+                + sender.disk.size(sender.segments().get(2));
+
+        assertThat(catchUp(receiver)).isBetween(different, different + 200);
+        assertSameFilesAsSender();
+    }
+
+    @Test
+    void resumedTransferKeepsNothingOfAnotherVersion() throws IOException {
+        try (OutgoingSnapshot first = open()) {
+            RaftSnapshotTransfer.fetch(first, receiver.fixture.directory(), random);
+        }
+        clean(sender, 0, 1, offset -> offset % 2 == 0);
+
+        catchUp(receiver);
+
+        assertSameFilesAsSender();
+    }
+
+    @Test
+    void openSnapshotKeepsTheFilesThatACleaningReplaces() throws IOException {
+        List<Path> before = sender.segments();
+        try (OutgoingSnapshot snapshot = open()) {
+            clean(sender, 0, 1, offset -> false);
+            sender.fixture.data().checkpoint();
+            receiver.install(RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random));
+        }
+        sender.fixture.data().checkpoint();
+
+        assertThat(received()).hasSize(60);
+        assertThat(sender.segments()).hasSize(before.size() - 1).doesNotContain(before.get(0), before.get(1));
+    }
+
+    @Test
+    void mergedSegmentCountsAsTheLastCopyOfWhatIsDamagedOnTheSender() throws IOException {
+        catchUp(receiver);
+        long end = clean(receiver, 0, 1, offset -> true);
+        try (OutgoingSnapshot snapshot = open()) {
+            Map<String, List<DamagedOffsets>> damaged =
+                    Map.of(snapshot.pieces().get(2).name(), List.of(new DamagedOffsets(end - 1, end)));
+
+            assertThatThrownBy(
+                            () -> IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), damaged))
+                    .hasMessageContaining("waiting for the sender to repair it");
+        }
+    }
+
     private void commit(Command<?> command) throws IOException {
         sender.fixture.data().journal().submit(command).join();
         sender.fixture.data().checkpoint();
@@ -484,7 +566,7 @@ class RaftSnapshotTest {
         try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(
                         node.fixture.log(topic.partition(0)), batch -> {
                             RecordBatch changed = change.apply(batch);
-                            changed.stamp(batch.baseOffset(), batch.leaderEpoch());
+                            changed.stamp(batch.baseOffset());
                             return changed;
                         })
                 .orElseThrow()) {

@@ -38,8 +38,14 @@ import io.mq.core.queue.Trims;
 import io.mq.core.recover.Readers;
 import io.mq.core.recover.Recovery;
 import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.Cleanings;
 import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.LogCursor;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.Action;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -566,6 +572,75 @@ class SnapshotRestoreTest {
 
         assertThat(contents(disk.afterPowerCut(Survival.NOTHING, new Random(1))))
                 .isEqualTo(expected);
+    }
+
+    private void useUnencrypted() {
+        settings.remove(KEY_SETTING);
+        use(new SimulatedDisk());
+        node = new BrokerFixture(root, disk).withObjectStore(store);
+    }
+
+    private SegmentLog stoppedLog() throws IOException {
+        node.close();
+        LogState state = node.store().load().rows(Logs.LOGS).get(new PartitionId(1, 0));
+        return Cleanings.open(disk, root.resolve("shards/0/topics/t-1/0"), state);
+    }
+
+    /** Takes a snapshot of the segments 0-2, 3-5, 6-8 and 9-10, and another after merging the first two. */
+    private void snapshotAroundACleaning(Action between) throws IOException {
+        store.objects.clear();
+        useUnencrypted();
+        node.start();
+        node.create("t", 1);
+        for (int offset = 0; offset < 11; offset++) {
+            node.publish("t", "<" + offset + ">" + "x".repeat(20_000));
+        }
+        SampleSnapshot.snapshot(node.broker());
+        Cleanings.clean(stoppedLog(), 0, 6, offset -> offset % 2 == 1);
+        between.run();
+        SampleSnapshot.snapshot(node.start());
+        node.close();
+        newest = repository.read(repository.list().snapshots().get(0).id());
+        useUnencrypted();
+    }
+
+    @Test
+    void snapshotAfterACleaningUploadsAndRestoresOnlyTheNewVersion() throws IOException {
+        snapshotAroundACleaning(() -> {});
+
+        restore("");
+
+        assertThat(newest.segments()).hasSize(3).noneMatch(Manifest.Segment::isDamaged);
+        assertThat(newest.summary().addedBytes()).isBetween(60_000L, 80_000L);
+        node.start();
+        assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 6L, 7L, 8L, 9L, 10L);
+    }
+
+    @Test
+    void snapshotDoesNotReplaceAMissingCleanedSegmentWithItsOriginals() throws IOException {
+        snapshotAroundACleaning(() -> {
+            Cleanings.clean(stoppedLog(), 6, 9, offset -> offset == 8);
+            disk.files().stream()
+                    .filter(file -> file.toString().contains("0.6-1-"))
+                    .forEach(disk::lose);
+        });
+
+        assertThat(newest.segments())
+                .hasSize(3)
+                .first()
+                .matches(first -> first.isDamaged() && first.version().isCleaned());
+    }
+
+    @Test
+    void allowLossKeepsBothPartsOfACleanedSegment() throws IOException {
+        snapshotAroundACleaning(() -> {});
+        store.objects.get(partKey(0))[30_000] ^= 1;
+
+        restoreWithLoss();
+
+        assertThat(printed()).containsOnlyOnce("Lost:").contains("Lost: t/0, offsets 2 to 3");
+        node.start();
+        assertThat(Cleanings.offsets(stoppedLog(), new LogCursor(4))).startsWith(5L, 6L);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.mq.core.access.User;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SignInGuard;
+import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.transaction.RequestId;
@@ -28,6 +29,7 @@ import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.EmptyJournal;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Due;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.objectstore.History;
@@ -49,7 +51,10 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.transaction.Transactions;
+import io.mq.core.storage.Cleanings;
+import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogInspection;
+import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.ShardDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -71,6 +76,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -324,6 +330,76 @@ class OfflineRecoveryTest {
 
         assertAllMessages();
         assertThat(committed()).isEqualTo(2);
+    }
+
+    private SegmentLog stoppedLog() throws IOException {
+        node.close();
+        return Cleanings.open(disk, ORDERS, node.store().load().rows(Logs.LOGS).get(new PartitionId(1, 0)));
+    }
+
+    /** Stores the segments 0-2, 3-5, 6-8 and 9-10. */
+    private void publishFourSegments() {
+        IntStream.range(0, 11).forEach(offset -> publish("m" + offset + "-text" + "x".repeat(20_000)));
+    }
+
+    /** Keeps the odd offsets of the first segments. The checkpoint is then up to date, but may be dropped. */
+    private void cleanAndCrash(long end) throws IOException {
+        Cleanings.clean(stoppedLog(), 0, end, offset -> offset % 2 == 1);
+        crash(Survival.EVERYTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void journalDoesNotRestoreWhatCompactionHasRemoved(boolean hasCheckpoint) throws IOException {
+        start();
+        publishFourSegments();
+        cleanAndCrash(6);
+        checkpoint = checkpoint.filter(any -> hasCheckpoint);
+
+        assertThat(recover()).doesNotContain("copied from the journal");
+        assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 6L, 7L, 8L, 9L, 10L);
+    }
+
+    @Test
+    void batchesThatCompactionHasChangedAreNotAppendedAgain() throws IOException {
+        start();
+        restart();
+        publishFourSegments();
+        node.close();
+        SegmentLog log = stoppedLog();
+        log.startSegment();
+        log.checkpointed(log.state());
+        Cleanings.clean(log, 0, 11, offset -> offset % 2 == 1);
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 7L, 9L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void damagedCleanedSegmentIsFilledOnlyFromTheSameVersion(boolean hasSameVersion) throws IOException {
+        store = Optional.of(new MemoryObjectStore());
+        start();
+        publishFourSegments();
+        SnapshotJobs.finished(
+                node.broker().snapshots(), node.broker().snapshots().create(false));
+        Cleanings.clean(stoppedLog(), 0, 6, offset -> offset % 2 == 1);
+        if (hasSameVersion) {
+            SnapshotJobs.finished(
+                    node.start().snapshots(), node.broker().snapshots().create(false));
+        }
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m3-text");
+
+        String report = recover();
+
+        assertThat(report.contains("offsets 2-3")).isEqualTo(!hasSameVersion);
+        assertThat(Cleanings.offsets(stoppedLog(), new LogCursor(hasSameVersion ? 2 : 4)))
+                .startsWith(hasSameVersion ? 3L : 5L)
+                .endsWith(5L, 6L, 7L, 8L, 9L, 10L);
     }
 
     @Test

@@ -4,7 +4,9 @@ import io.mq.batch.EncodedRecords;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.checkpoint.Checkpointer;
+import io.mq.core.file.SimulatedDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -62,6 +64,13 @@ public final class Cleanings {
         try (SegmentRewrite rewrite = rewrite(log.beginCleaning(), from, toExclusive, isKept)) {
             require(checkpointer.tryReplace(rewrite));
         }
+    }
+
+    /** Opens a log of a stopped node. */
+    public static SegmentLog open(SimulatedDisk disk, Path directory, LogState checkpoint) throws IOException {
+        SegmentLog log = SegmentLog.open(LogStorage.on(disk, 16, 0), directory, Integer.MAX_VALUE, checkpoint);
+        log.checkpointed(checkpoint);
+        return log;
     }
 
     private static void require(boolean isReplaced) {

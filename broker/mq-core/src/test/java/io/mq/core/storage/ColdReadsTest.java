@@ -222,6 +222,25 @@ class ColdReadsTest {
     }
 
     @Test
+    void lookupByCreateTimeDownloadsOnlyTheSegmentThatHasTheTime() throws Exception {
+        assertThat(log.offsetAtCreateTime(TIME + RECORDS - 1, 0)).isEqualTo(RECORDS - 1);
+        assertThatThrownBy(() -> log.offsetAtCreateTime(TIME + 37, 0)).isInstanceOf(SegmentNotCachedException.class);
+        tick(1);
+
+        assertThat(log.offsetAtCreateTime(TIME + 37, 0)).isEqualTo(37);
+        assertThat(log.offsetAtCreateTime(TIME + 37, 40)).isEqualTo(40);
+        assertThat(downloads).isEqualTo(1);
+    }
+
+    @Test
+    void latestCreateTimeIsKeptInTheRowAndInTheObjectsName() {
+        TieredSegment row = new TieredSegment(new PartitionId(1, 0), 0, 5, 100, TIME, TIME, false, 7, Long.MAX_VALUE);
+
+        assertThat(TieredSegment.fromBytes(row.toBytes())).isEqualTo(row);
+        assertThat(TieredSegment.parse(row.objectName(), 100)).contains(row);
+    }
+
+    @Test
     void evictedCopyMayReappearAfterAPowerCut() throws Exception {
         TieredSegment second = log.tier().find(PER_SEGMENT).orElseThrow();
         fixture.disk().replace(LogSegment.logFile(LogFixture.DIRECTORY, PER_SEGMENT), objects.get(second));

@@ -113,11 +113,12 @@ class IndexTest {
         }
         LogFixture found = open(checkpoint);
         assertEverythingIsFound(found, "all indexes deleted");
+        assertThat(found.log().offsetAtCreateTime(Long.MAX_VALUE, 0)).isEqualTo(RECORDS);
         List<Path> rebuilt = found.files("index");
-        assertThat(rebuilt).isEqualTo(indexes.subList(0, 4));
+        assertThat(rebuilt).isEqualTo(indexes.subList(0, 6));
         assertThat(rebuilt.stream().map(disk::content).toList())
                 .usingElementComparator(Arrays::compare)
-                .isEqualTo(before.subList(0, 4));
+                .isEqualTo(before.subList(0, 6));
     }
 
     @Test

@@ -187,7 +187,7 @@ class PlacedBatchesTest {
                 .hasMessageContaining("the journal has the batch of offset 21 here, but the log expects offset 20");
         RecordBatch other = RecordBatch.wrap(ByteBuffer.wrap(bytesOf(placed.get(0))));
         other.stampAppendTime(TIME - 1);
-        other.stamp(20, 0);
+        other.stamp(20);
         assertThat(catchThrowableOfType(CorruptFileException.class, () -> replay(afterPowerCut(), List.of(other))))
                 .hasMessageContaining("batch header differs from its copy in the journal");
     }

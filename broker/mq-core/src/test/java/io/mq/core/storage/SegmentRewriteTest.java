@@ -40,7 +40,7 @@ class SegmentRewriteTest {
         RecordBatch longer =
                 RecordBatch.of(List.of(Records.record(LogFixture.payload(number) + "x".repeat(number % 7 * 13))));
         longer.stampAppendTime(batch.appendTimeMillis());
-        longer.stamp(batch.baseOffset(), batch.leaderEpoch());
+        longer.stamp(batch.baseOffset());
         return longer;
     }
 

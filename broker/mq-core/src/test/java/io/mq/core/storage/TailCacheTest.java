@@ -122,7 +122,7 @@ class TailCacheTest {
         }
         fixture.log().reveal();
 
-        readTail(fixture, 1, 1).batches().get(0).stamp(0, 0);
+        readTail(fixture, 1, 1).batches().get(0).stamp(0);
 
         assertThat(fixture.payloadsFrom(1, 1)).containsExactly("b", "c");
     }

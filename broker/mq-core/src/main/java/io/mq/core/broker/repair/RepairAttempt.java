@@ -2,12 +2,14 @@ package io.mq.core.broker.repair;
 
 import io.mq.core.backup.Manifest;
 import io.mq.core.backup.SnapshotId;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DamagedRange;
 import io.mq.core.storage.DamagedSegment;
+import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.util.HashSet;
@@ -26,6 +28,7 @@ final class RepairAttempt {
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> failures = new LinkedHashSet<>();
     private boolean isComplete = true;
+    private boolean isRebuilt;
 
     RepairAttempt(DamagedSegment damaged, BatchEncryption encryption) {
         this.damaged = damaged;
@@ -48,7 +51,7 @@ final class RepairAttempt {
     }
 
     boolean isDone() {
-        return damaged.ranges().isEmpty();
+        return isRebuilt || damaged.ranges().isEmpty();
     }
 
     void useReplicas(SegmentCopy.Replicas replicas, int shard, PartitionId log) {
@@ -60,6 +63,24 @@ final class RepairAttempt {
                         .forEach(this::use);
             }
         });
+    }
+
+    /** Replaces a segment of a compacted log, if no replica has the same version of it. */
+    void useOtherVersions(SegmentCopy.Replicas replicas, Shard shard, PartitionId log, long horizon) {
+        boolean isEncrypted = shard.state().keys().ofTopic(log.topicId()).isPresent();
+        attempt(
+                "the other replicas",
+                () -> replicas.versions(shard.number(), log, horizon)
+                        .forEach((place, other) -> attempt(place, () -> {
+                            if (damaged.mayRebuild()) {
+                                try (SegmentRewrite rebuilt = damaged.rebuild(other, encryption, isEncrypted)) {
+                                    isRebuilt = shard.data().checkpointer().tryReplace(rebuilt);
+                                }
+                            }
+                            if (isRebuilt) {
+                                sources.add(place);
+                            }
+                        })));
     }
 
     void useStore(StoredCopies store) {

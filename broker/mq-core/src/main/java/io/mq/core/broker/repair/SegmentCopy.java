@@ -2,10 +2,12 @@ package io.mq.core.broker.repair;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A possible copy of a segment file. It may be damaged or incomplete, and it is empty if the place has no such segment.
@@ -35,7 +37,17 @@ public record SegmentCopy(String place, SegmentVersion version, ObjectStore.Cont
     @FunctionalInterface
     public interface Replicas {
 
-        /** Returns a copy for each other replica of a shard, without contacting them. */
+        /** Returns a copy of an original segment for each other replica of a shard, without contacting them. */
         List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) throws IOException;
+
+        /**
+         * Returns the other replicas' versions of a compacted log by their places, without contacting them.
+         *
+         * @param horizon the offset before which this node may have removed tombstones
+         */
+        default Map<String, DamagedSegment.OtherVersion> versions(int shard, PartitionId log, long horizon)
+                throws IOException {
+            return Map.of();
+        }
     }
 }

@@ -10,9 +10,14 @@ import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.queue.PurgeOptions;
+import io.mq.core.state.log.Logs;
+import io.mq.core.storage.Cleanings;
+import io.mq.core.storage.LogState;
+import io.mq.core.storage.SegmentVersion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -144,6 +149,42 @@ class SegmentRepairTest {
 
         eventually(() -> assertThat(status().repairedSegments()).isOne());
         assertThat(fixture.fetch(TOPIC, 0, 4)).hasSize(MESSAGES - 4);
+    }
+
+    /** Stops the node, and merges segments of a partition. Returns the new file. */
+    private Path clean(int partition, long from, long to) throws IOException {
+        fixture.close();
+        Path directory = segment(partition, 0).getParent();
+        LogState state = fixture.store().load().rows(Logs.LOGS).get(new PartitionId(1, partition));
+        Cleanings.clean(Cleanings.open(disk, directory, state), from, to, offset -> offset == to - 1);
+        return SegmentVersion.current(disk.list(directory)).stream()
+                .filter(version -> version.baseOffset() == from)
+                .findFirst()
+                .orElseThrow()
+                .logIn(directory);
+    }
+
+    @Test
+    void cleanedSegmentIsRepairedOnlyFromASnapshotOfTheSameVersion() throws IOException {
+        Path saved = clean(0, 3, 9);
+        byte[] content = disk.content(saved);
+        fixture.start();
+        snapshot();
+        Path unsaved = clean(1, 0, 6);
+        fixture.start();
+        clean(2, 6, 9);
+        disk.delete(saved);
+        truncate(unsaved, 0);
+        // Without its index, nothing shows which version this segment had.
+        disk.list(segment(2, 3).getParent()).stream()
+                .filter(file -> NumberedFile.numberOf(file) == 3)
+                .forEach(disk::lose);
+        fixture.start();
+
+        awaitProblem("partition 1, offsets 0 to 5: no sound copy");
+        awaitProblem("partition 2, offsets 3 to 5: no sound copy");
+        eventually(() -> assertThat(status().repairedSegments()).isOne());
+        assertThat(disk.content(saved)).isEqualTo(content);
     }
 
     @Test
