@@ -39,7 +39,9 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
@@ -88,6 +90,7 @@ import io.mq.core.encryption.ConfiguredKey;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterKey;
 import io.mq.core.message.Claim;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.ModifiedUtf8;
@@ -203,6 +206,7 @@ final class LargestCommands {
         largest.addLargestMessages();
         largest.addAccess();
         largest.addClaims();
+        largest.addCompaction();
         largest.addEncryption();
         return largest.commands;
     }
@@ -289,6 +293,16 @@ final class LargestCommands {
                 new PutTopicCommand(spreadTopic(12, CONFIG), true),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
                 new AppendCommand(PARTITION, batch(MESSAGES)));
+    }
+
+    private void addCompaction() {
+        TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
+        Topic topic = new Topic(30, name(), 1, compacted, SEGMENT_BYTES_MAX, NOW);
+        add(
+                new PutTopicCommand(topic, true, true),
+                new AppendCommand(topic.partition(0), batch(1)),
+                new AllowCompactionCommand(topic.partition(0), Long.MAX_VALUE),
+                new AdvanceHorizonCommand(topic.partition(0), Long.MAX_VALUE, MILLIS));
     }
 
     private void addClaims() {

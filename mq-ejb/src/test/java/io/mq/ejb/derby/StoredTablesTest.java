@@ -21,6 +21,8 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.access.AccessState;
+import io.mq.core.state.compaction.CompactionState;
+import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
@@ -131,7 +133,8 @@ class StoredTablesTest {
                 row(Transactions.ROWS, transaction.id(), transaction),
                 row(Transactors.LAST, 1L, new TransactorState(2, TransactionStatus.COMMITTED, 3, 4)),
                 row(ConnectionRecords.CLAIMS, 1L, new Claim(1, 2, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 3)),
-                row(KafkaGroupState.MEMBERSHIP, "k", new MembershipRecord("k", 1, ByteBuffer.wrap(new byte[] {2}))));
+                row(KafkaGroupState.MEMBERSHIP, "k", new MembershipRecord("k", 1, ByteBuffer.wrap(new byte[] {2}))),
+                row(Compactions.TABLE, PARTITION, new CompactionState(5, 3, 4, 6)));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
+import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.Groups;
@@ -196,8 +197,8 @@ final class BrokerGauges implements Gauges {
     }
 
     /**
-     * Returns the statistics that other nodes request from this node. Unlike the other methods, this one is
-     * thread-safe.
+     * Returns the statistics that other nodes request from this node. Unlike the other methods, this one and
+     * {@link #gather} are thread-safe.
      */
     NodeReport report() {
         return new NodeReport(
@@ -209,7 +210,8 @@ final class BrokerGauges implements Gauges {
                         .filter(group -> !group.members().isEmpty()
                                 || !group.problems().isEmpty()
                                 || !group.stalls().isEmpty())
-                        .collect(Collectors.toMap(GroupDescription::group, BrokerGauges::presenceOf)));
+                        .collect(Collectors.toMap(GroupDescription::group, BrokerGauges::presenceOf)),
+                Compaction.cleanPoints(shards));
     }
 
     @Override

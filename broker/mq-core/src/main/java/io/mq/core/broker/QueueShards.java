@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.group.ConsumerAdmission;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
@@ -159,6 +160,7 @@ final class QueueShards implements QueueHost {
             return CompletableFuture.completedFuture(null);
         }
         GroupConfigurer.requireDeadLetterName(topic);
+        CompactionConflicts.requireQueueable(shards, topic);
         return configurer.requireQueue(group).thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
     }
 

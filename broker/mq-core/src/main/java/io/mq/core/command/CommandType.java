@@ -95,7 +95,10 @@ public enum CommandType {
     DELETE_FILTERED(120, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     ELECT_KAFKA_COORDINATOR(121, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     WRITE_KAFKA_MEMBERSHIP(122, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    SET_KAFKA_OFFSETS(123, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
+    SET_KAFKA_OFFSETS(123, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+
+    ALLOW_COMPACTION(125, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    ADVANCE_HORIZON(126, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

@@ -54,6 +54,13 @@ public final class StorageSettings {
             Duration.ofDays(365),
             "Minimum time between the starts of two full scrubs.");
 
+    public static final Setting<Long> COMPACTION_BYTES_PER_SECOND = GROUP.bytes(
+            "mq.storage.compaction-bytes-per-second",
+            "64MiB",
+            0,
+            16 * SettingGroup.GIB,
+            "The rate at which compaction reads messages, counted before compression. 0 disables compaction on this node.");
+
     public static final Setting<Duration> SLOW_FSYNC = GROUP.duration(
             "mq.storage.slow-fsync",
             "1s",

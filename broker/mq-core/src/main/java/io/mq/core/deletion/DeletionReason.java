@@ -7,6 +7,7 @@ public enum DeletionReason {
     REQUEST("a user requested it", false),
     RETENTION("it is beyond the retention limit", true),
     SETTLED("no group needs it any more", true),
+    COMPACTED("a later message has the same key, or it is an expired tombstone", true),
     ABANDONED("its connection has ended", true),
     IDLE("it has been idle for too long", true),
     UNREFERENCED("no snapshot or partition refers to it", true),

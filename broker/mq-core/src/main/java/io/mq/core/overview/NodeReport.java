@@ -1,6 +1,7 @@
 package io.mq.core.overview;
 
 import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -14,8 +15,14 @@ import java.util.Optional;
  *
  * @param traffic the message counts on that node since its startup, by topic id
  * @param groups the groups that the node coordinates and that have members, problems or stalls
+ * @param cleanPoints how far the node has compacted each partition
  */
-public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> groups) {
+public record NodeReport(
+        Map<Integer, Traffic> traffic, Map<String, Presence> groups, Map<PartitionId, Long> cleanPoints) {
+
+    public NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> groups) {
+        this(traffic, groups, Map.of());
+    }
 
     /** The members and current problems of a group. */
     public record Presence(List<Member> members, List<String> problems, List<Stall> stalls) {}
@@ -42,6 +49,9 @@ public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> gr
                                     .filter(group -> !group.getValue().stalls.isEmpty())
                                     .toList(),
                             group -> out.add(group.getKey()).addAll(group.getValue().stalls, stall -> stall.pack(out)));
+                    out.addAll(
+                            cleanPoints.entrySet(),
+                            point -> out.add(point.getKey()).add(point.getValue()));
                 })
                 .array();
     }
@@ -70,6 +80,11 @@ public record NodeReport(Map<Integer, Traffic> traffic, Map<String, Presence> gr
                     .toList();
             groups.computeIfPresent(name, (key, group) -> new Presence(group.members, group.problems, stalls));
         }
-        return new NodeReport(traffic, groups);
+        // The report of a 0.4.0 node ends here.
+        Map<PartitionId, Long> cleanPoints = new HashMap<>();
+        for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
+            cleanPoints.put(in.nextPartition(), in.nextLong());
+        }
+        return new NodeReport(traffic, groups, cleanPoints);
     }
 }

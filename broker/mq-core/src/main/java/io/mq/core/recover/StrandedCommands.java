@@ -22,7 +22,9 @@ import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
@@ -106,6 +108,8 @@ final class StrandedCommands {
             SettleCommand.class,
             RedriveCommand.class,
             DeleteSettledCommand.class,
+            AllowCompactionCommand.class,
+            AdvanceHorizonCommand.class,
             AssignPartitionCommand.class,
             WriteMembershipCommand.class,
             OpenProducerCommand.class,

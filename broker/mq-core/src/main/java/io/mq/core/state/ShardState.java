@@ -10,6 +10,8 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
 import io.mq.core.state.access.AccessState;
+import io.mq.core.state.compaction.CompactionRules;
+import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupFences;
@@ -71,6 +73,8 @@ public final class ShardState implements StateMachine {
     private final TopicKeys keys;
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
+    private final Compactions compactions;
+    private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
     private final Transactions transactions = new Transactions();
     private final Transactors transactors = new Transactors();
@@ -95,6 +99,8 @@ public final class ShardState implements StateMachine {
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
         kafkaGroups = new KafkaGroupState(level, catalog, logs, offsets, backlogs);
+        compactions = new Compactions(catalog, logs);
+        compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);
         parts.addAll(List.of(
@@ -117,12 +123,14 @@ public final class ShardState implements StateMachine {
                 groups,
                 connections,
                 groupFences,
+                compactions,
                 kafkaGroups,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
         handlers.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
         handlers.requireComplete();
+        compactionRules.addTo(handlers);
     }
 
     /**
@@ -223,6 +231,14 @@ public final class ShardState implements StateMachine {
 
     public DelayIndexes delayIndexes() {
         return delayIndexes;
+    }
+
+    public Compactions compactions() {
+        return compactions;
+    }
+
+    public CompactionRules compactionRules() {
+        return compactionRules;
     }
 
     public Transactions transactions() {

@@ -1,6 +1,7 @@
 package io.mq.core.state;
 
 import io.mq.core.state.access.AccessState;
+import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
@@ -43,7 +44,8 @@ public final class StateTables {
             Transactions.ROWS,
             Transactors.LAST,
             ConnectionRecords.CLAIMS,
-            KafkaGroupState.MEMBERSHIP);
+            KafkaGroupState.MEMBERSHIP,
+            Compactions.TABLE);
 
     private StateTables() {}
 }

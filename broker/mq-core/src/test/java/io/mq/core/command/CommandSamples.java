@@ -23,7 +23,9 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
@@ -122,6 +124,8 @@ final class CommandSamples {
             case ADVANCE_LOG_START -> new AdvanceLogStartCommand(PARTITION, 3);
             case DELETE_SETTLED -> new DeleteSettledCommand(PARTITION, 3);
             case DELETE_FILTERED -> new DeleteSettledCommand(PARTITION, 3, List.of(new Skip("g", 1)));
+            case ALLOW_COMPACTION -> new AllowCompactionCommand(PARTITION, 3);
+            case ADVANCE_HORIZON -> new AdvanceHorizonCommand(PARTITION, 3, NOW);
             case TRIM -> new TrimCommand(PARTITION, 3, NOW);
             case CREATE_TOPIC_1 -> create(FIRST, 1);
             case CREATE_TOPIC -> create(BASIC, 1);

@@ -13,6 +13,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.command.Command;
 import io.mq.core.command.ConnectionCommandMix;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
@@ -25,7 +26,9 @@ import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
@@ -36,6 +39,7 @@ import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.topic.AlterTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -156,7 +160,11 @@ final class CommandMix {
             topics++;
             return create("t" + random.nextInt(5));
         } else if (dice < 6) {
-            return new AlterTopicCommand(anyTopicId(), random.nextInt(5), anyConfig());
+            TopicConfig change = random.nextInt(3) > 0
+                    ? anyConfig()
+                    : anyConfig().withReset(TopicSetting.RETENTION).withReset(TopicSetting.TTL);
+            return new AlterTopicCommand(
+                    anyTopicId(), random.nextInt(5), change, change.level() >= FeatureLevels.RELEASE_0_5);
         } else if (dice < 7) {
             return new DeleteTopicCommand(anyTopicId());
         } else if (dice < 8) {
@@ -171,6 +179,11 @@ final class CommandMix {
                     new QueueId("g0", anyPartition()),
                     random.nextInt(60) - 5,
                     anyTime().toEpochMilli());
+        } else if (dice < 19) {
+            return new AllowCompactionCommand(anyPartition(), random.nextInt(60) - 5);
+        } else if (dice < 21) {
+            return new AdvanceHorizonCommand(
+                    anyPartition(), random.nextInt(60) - 5, anyTime().toEpochMilli());
         } else if (dice < 33) {
             return new CommitOffsetCommand(
                     anyGroup(),
@@ -295,7 +308,11 @@ final class CommandMix {
     }
 
     private TopicConfig anyLifetime() {
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(4)) {
+            case 2 ->
+                TopicConfig.DEFAULTS
+                        .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT)
+                        .with(TopicSetting.TOMBSTONE_RETENTION, Duration.ofSeconds(10));
             case 0 ->
                 TopicConfig.DEFAULTS
                         .with(TopicSetting.LOCAL_RETENTION, Duration.ZERO)

@@ -11,6 +11,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.producer.ProducerSequences;
 import io.mq.core.state.producer.ProducerState;
@@ -136,6 +137,7 @@ public final class StateFixture {
             Map<String, List<GroupOffset>> offsets,
             Map<PartitionId, LogState> logs,
             Set<TieredSegment> tiered,
+            Map<PartitionId, CompactionState> compactions,
             Map<Long, ProducerState> producers,
             Map<ProducerSequences.Key, ProducerSequences> sequences,
             List<List<?>> access,
@@ -183,6 +185,7 @@ public final class StateFixture {
                 state.logs().all().stream()
                         .flatMap(log -> log.tier().segments().stream())
                         .collect(Collectors.toSet()),
+                Map.copyOf(state.compactions().all()),
                 Map.copyOf(state.producers().byId()),
                 Map.copyOf(state.producers().sequences()),
                 List.of(

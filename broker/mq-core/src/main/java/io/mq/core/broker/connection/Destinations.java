@@ -1,5 +1,6 @@
 package io.mq.core.broker.connection;
 
+import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
@@ -179,6 +180,7 @@ public final class Destinations {
             return done();
         }
         GroupConfigurer.requireDeadLetterName(topic);
+        CompactionConflicts.requireQueueable(shards, topic);
         return requester
                 .createGroup(
                         group,

@@ -1,5 +1,6 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.group.GroupRegistry;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -79,7 +80,8 @@ public final class BrokerMaintenance {
             long scrubBytesPerSecond,
             Duration scrubInterval,
             Duration producerExpiration,
-            long encryptionBytesPerSecond) {
+            long encryptionBytesPerSecond,
+            long compactionBytesPerSecond) {
 
         public static Schedule from(Configuration configuration) {
             return new Schedule(
@@ -91,7 +93,12 @@ public final class BrokerMaintenance {
                     configuration.get(StorageSettings.SCRUB_BYTES_PER_SECOND),
                     configuration.get(StorageSettings.SCRUB_INTERVAL),
                     configuration.get(RetentionSettings.PRODUCER_EXPIRATION),
-                    configuration.get(EncryptionSettings.BYTES_PER_SECOND));
+                    configuration.get(EncryptionSettings.BYTES_PER_SECOND),
+                    configuration.get(StorageSettings.COMPACTION_BYTES_PER_SECOND));
+        }
+
+        public Compaction.Config compaction() {
+            return new Compaction.Config(retentionInterval, compactionBytesPerSecond, retention);
         }
     }
 

@@ -113,7 +113,7 @@ final class RetentionEnforcer {
                 for (Topic topic : shard.state().catalog().topics()) {
                     // Ask first, so that no records are copied for a deletion that is on hold.
                     Deletion any = Deletion.inTopic(DeletionReason.RETENTION, topic, "messages");
-                    if (shards.deletions().findHold(any).isEmpty() && !differsFromCatalog(topic)) {
+                    if (shards.deletions().findHold(any).isEmpty() && !shards.differsFromCatalog(topic)) {
                         topic.logs()
                                 .forEach(id -> shard.state()
                                         .logs()
@@ -123,16 +123,6 @@ final class RetentionEnforcer {
                 }
             }
         }
-    }
-
-    /** A shard has outdated settings for a moment if it misses a change, or receives two changes out of order. */
-    private boolean differsFromCatalog(Topic copy) {
-        return shards.catalog()
-                .state()
-                .catalog()
-                .find(copy.id())
-                .filter(topic -> !topic.config().equals(copy.config()))
-                .isPresent();
     }
 
     /**

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param search searches topics and queues, so that this does not delay consumers
  * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
  * @param repair repairs damaged segments; it may wait for the object store, so a shutdown does not wait for it
+ * @param cleaner compacts segments; its thread starts when a topic is first compacted
  * @param fsyncs fsyncs partitions in parallel for a checkpoint; it has threads only under a heavy load
  * @param journalFiles preallocates journal files; it has its own thread because the journal writer may wait for it
  */
@@ -35,6 +36,7 @@ public record BrokerThreads(
         ExecutorService search,
         ScheduledExecutorService tail,
         ScheduledExecutorService repair,
+        ExecutorService cleaner,
         ExecutorService fsyncs,
         ExecutorService journalFiles,
         ThreadFactory journalWriter) {
@@ -70,6 +72,7 @@ public record BrokerThreads(
                 new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
                 Executors.newSingleThreadScheduledExecutor(named("mq-repair")),
+                new ReadPool(1, named("mq-cleaner"), largeReads),
                 fsyncs,
                 Executors.newSingleThreadExecutor(named("mq-journal-files")),
                 named("mq-journal"));
@@ -85,12 +88,13 @@ public record BrokerThreads(
     }
 
     /**
-     * Stops the maintenance, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
+     * Stops the maintenance, cleaner, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
      * repeated.
      */
     public void stopMaintenance() {
         repair.shutdown();
         stop(maintenance);
+        stop(cleaner);
         stop(sampler);
         stop(search);
         stop(tail);

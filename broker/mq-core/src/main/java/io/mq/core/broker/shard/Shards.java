@@ -114,6 +114,16 @@ public final class Shards {
         return distributesCoordinators;
     }
 
+    /** A shard has outdated settings for a moment if it misses a change, or receives two changes out of order. */
+    public boolean differsFromCatalog(Topic copy) {
+        return catalog()
+                .state()
+                .catalog()
+                .find(copy.id())
+                .filter(topic -> !topic.config().equals(copy.config()))
+                .isPresent();
+    }
+
     public boolean haveLevel(int level) {
         return all.stream().allMatch(shard -> shard.hasLevel(level));
     }

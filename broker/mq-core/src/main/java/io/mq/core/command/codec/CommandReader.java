@@ -24,7 +24,9 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.legacy.LegacyTopicCommands;
+import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
@@ -119,6 +121,8 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
             case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
             case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
+            case ALLOW_COMPACTION -> packed(AllowCompactionCommand.class, AllowCompactionCommand::unpack);
+            case ADVANCE_HORIZON -> packed(AdvanceHorizonCommand.class, AdvanceHorizonCommand::unpack);
             case TRIM -> packed(TrimCommand.class, TrimCommand::unpack);
             case PURGE_QUEUE -> packed(PurgeQueueCommand.class, PurgeQueueCommand::unpack);
             case ELECT_KAFKA_COORDINATOR -> packed(ElectCoordinatorCommand.class, ElectCoordinatorCommand::unpack);

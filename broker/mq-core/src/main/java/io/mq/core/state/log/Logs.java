@@ -303,6 +303,13 @@ public final class Logs implements StatePart {
         return start;
     }
 
+    @StateMachineOnly
+    public void startSegment(PartitionId partition) throws IOException {
+        SegmentLog log = require(partition);
+        log.startSegment();
+        changed.put(partition, log);
+    }
+
     /** Returns whether an operator has trimmed a log since the last call. Any thread may call this. */
     public boolean takeTrimmed() {
         return wasTrimmed.getAndSet(false);

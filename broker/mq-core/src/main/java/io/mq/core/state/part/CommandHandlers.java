@@ -6,6 +6,8 @@ import io.mq.core.command.codec.CommandCodec;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Dispatches each command to the handler that is registered for its class. */
 public final class CommandHandlers {
@@ -23,6 +25,16 @@ public final class CommandHandlers {
             throw new IllegalStateException("two parts of the state have a handler for " + command.getSimpleName());
         }
         return this;
+    }
+
+    /** Adds a check to a handler that is already registered. The check refuses the command by throwing. */
+    @SuppressWarnings("unchecked") // Each handler is stored under the class of its commands.
+    public <R, C extends Command<R>> CommandHandlers before(Class<C> command, Consumer<C> check) {
+        CommandHandler<C, R> handler = (CommandHandler<C, R>) Objects.requireNonNull(byCommand.remove(command));
+        return on(command, checked -> {
+            check.accept(checked);
+            return handler.apply(checked);
+        });
     }
 
     /** Throws {@link IllegalStateException} unless every command type has a handler. */

@@ -1,0 +1,131 @@
+package io.mq.core.state.compaction;
+
+import static io.mq.core.state.table.ColumnType.LONG;
+
+import io.mq.core.command.log.AdvanceHorizonCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
+import io.mq.core.state.table.TableChanges;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.LogState;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The {@link CompactionState} of each partition that has ever been compacted. Modified only by the state machine thread;
+ * any thread may read.
+ */
+public final class Compactions implements StatePart {
+
+    public static final StateTable<PartitionId, CompactionState> TABLE = StateTable.<PartitionId, CompactionState>named(
+                    "partition_compaction", 13, 17)
+            .partitionKey(partition -> partition)
+            .value("limit_offset", LONG, CompactionState::limit)
+            .value("horizon", LONG, CompactionState::horizon)
+            .value("next_horizon", LONG, CompactionState::nextHorizon)
+            .value("wait_start_ms", LONG, CompactionState::waitStartMillis)
+            .readAs(
+                    StoredRow::nextPartition,
+                    row -> new CompactionState(row.nextLong(), row.nextLong(), row.nextLong(), row.nextLong()));
+
+    private final Catalog catalog;
+    private final Logs logs;
+    private final Map<PartitionId, CompactionState> byPartition = new ConcurrentHashMap<>();
+    private final TableChanges<PartitionId, CompactionState> changes = new TableChanges<>();
+
+    public Compactions(Catalog catalog, Logs logs) {
+        this.catalog = catalog;
+        this.logs = logs;
+    }
+
+    /** Returns empty if no replica can have removed a record of the partition by compaction. */
+    public Optional<CompactionState> find(PartitionId partition) {
+        return Optional.ofNullable(byPartition.get(partition));
+    }
+
+    public Map<PartitionId, CompactionState> all() {
+        return Collections.unmodifiableMap(byPartition);
+    }
+
+    @Override
+    public void addHandlers(CommandHandlers handlers) {
+        handlers.on(AllowCompactionCommand.class, this::allow).on(AdvanceHorizonCommand.class, this::advanceHorizon);
+    }
+
+    private long allow(AllowCompactionCommand command) throws IOException {
+        PartitionId partition = command.partition();
+        LogState log = logs.require(partition).state();
+        CompactionState state = find(partition).orElse(CompactionState.NONE);
+        long limit = Math.min(command.before(), log.end());
+        if (limit <= state.limit()
+                || partition.isSide()
+                || !catalog.require(partition.topicId()).config().isCompacted()) {
+            return state.limit();
+        }
+        if (limit > log.activeBase()) {
+            logs.startSegment(partition);
+        }
+        put(partition, state.withLimit(limit));
+        return limit;
+    }
+
+    private long advanceHorizon(AdvanceHorizonCommand command) {
+        TopicConfig config = catalog.require(command.partition().topicId()).config();
+        Optional<CompactionState> advanced =
+                find(command.partition()).map(state -> state.afterReport(command.cleanPoint(), command.now(), config));
+        advanced.ifPresent(state -> put(command.partition(), state));
+        return advanced.orElse(CompactionState.NONE).horizon();
+    }
+
+    private void put(PartitionId partition, CompactionState state) {
+        byPartition.put(partition, state);
+        changes.put(partition, state);
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        for (int i = 0; i < topic.partitions(); i++) {
+            if (byPartition.remove(topic.partition(i)) != null) {
+                changes.remove(topic.partition(i));
+            }
+        }
+    }
+
+    @Override
+    public void load(StateImage image) {
+        image.rows(TABLE).forEach((partition, state) -> {
+            // After 'mq recover', a log may be missing or shorter. New records must not inherit the lost ones' offsets
+            // together with the permission to remove them.
+            LogState log = image.rows(Logs.LOGS).get(partition);
+            if (log == null) {
+                changes.remove(partition);
+            } else if (log.end() < state.limit()) {
+                put(partition, state.withLimit(log.end()));
+            } else {
+                byPartition.put(partition, state);
+            }
+        });
+    }
+
+    @Override
+    public void takeChanges(StateDelta.Builder delta) {
+        delta.add(TABLE, changes.take());
+    }
+
+    @Override
+    public void clear() {
+        byPartition.clear();
+    }
+}
