@@ -4,9 +4,11 @@ import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.kafka.admin.AdminApis;
 import io.mq.kafka.api.Api;
+import io.mq.kafka.fetch.FetchApis;
 import io.mq.kafka.group.GroupApis;
 import io.mq.kafka.metadata.KafkaNodes;
 import io.mq.kafka.metadata.MetadataApis;
+import io.mq.kafka.produce.ProduceApis;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,8 @@ final class KafkaAssembly implements AutoCloseable {
     KafkaAssembly(Broker broker, Configuration configuration, Supplier<InetSocketAddress> boundAddress) {
         nodes = new KafkaNodes(broker, configuration, boundAddress);
         apis.addAll(new MetadataApis(broker, configuration, nodes).apis());
+        apis.addAll(new ProduceApis(broker).apis());
+        apis.addAll(FetchApis.apis());
         groups = new GroupApis(broker, configuration, nodes);
         apis.addAll(groups.apis());
         apis.addAll(new AdminApis(broker, configuration, nodes).apis());

@@ -33,6 +33,13 @@ public final class KafkaSettings {
             "Whether a missing topic is created when a Kafka client asks for that, and has the permission to create it.",
             Parsers::trueOrFalse);
 
+    public static final Setting<Integer> DEFAULT_PARTITIONS = GROUP.integer(
+            "mq.kafka.default-partitions",
+            "1",
+            1,
+            100_000,
+            "The number of partitions of a topic that a Kafka client creates without giving one.");
+
     public static final Setting<Duration> INITIAL_REBALANCE_DELAY = GROUP.duration(
             "mq.kafka.initial-rebalance-delay",
             "3s",

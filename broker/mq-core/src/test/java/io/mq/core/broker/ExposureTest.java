@@ -26,6 +26,8 @@ class ExposureTest {
                 .hasValueSatisfying(text -> assertThat(text)
                         .contains("0.0.0.0:50051", "mq.tls.certificate", "mq secure")
                         .doesNotContain("8080"));
+        assertThat(warning(Map.of("mq.kafka.addr", "0.0.0.0:9092")))
+                .hasValueSatisfying(text -> assertThat(text).contains("0.0.0.0:9092", "mq secure"));
         assertThat(warning(Map.of("mq.http-addr", "*:8080", "mq.tls.certificate", "c", "mq.tls.accept-plain", "true")))
                 .hasValueSatisfying(text -> assertThat(text).contains(":8080", "mq.tls.accept-plain"));
     }

@@ -1,0 +1,53 @@
+package io.mq.kafka;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.mq.core.SharedRules;
+
+/** Enforces the dependency rules of the architecture page that involve this module. */
+@AnalyzeClasses(packages = "io.mq.kafka", importOptions = DoNotIncludeTests.class)
+class ArchitectureTest {
+
+    @ArchTest
+    static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
+
+    @ArchTest
+    static final ArchRule dependsOnlyOnTheCoreAndBatchModules = noClasses()
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.mq..")
+                    .and(resideInAnyPackage("io.mq.kafka..", "io.mq.core..", "io.mq.batch..")
+                            .negate()));
+
+    @ArchTest
+    static final ArchRule onlyTheBeanKnowsTheContainer = noClasses()
+            .that()
+            .doNotHaveSimpleName("KafkaServerBean")
+            .should()
+            .dependOnClassesThat(resideInAPackage("jakarta.."));
+
+    /** On a stock server, the bean also starts without the listener, and perhaps beside another kafka-clients. */
+    @ArchTest
+    static final ArchRule theBeanNeedsNoneOfKafkasClasses = noClasses()
+            .that()
+            .haveSimpleName("KafkaServerBean")
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.apache.kafka.."));
+
+    @ArchTest
+    static final ArchRule handlersKnowNeitherNettyNorTheTransport = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.mq.kafka", "io.mq.kafka.transport")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.netty..", "io.mq.kafka.transport"));
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("io.mq.(**)").should().beFreeOfCycles();
+}
