@@ -321,8 +321,9 @@ paths:
       tags: [messages]
       summary: Publish up to 100,000 messages, given as JSON Lines
       description: |
-        Each line is an object with `payload`, `key`, `headers`, `encoding`, `partition` and `ttl` as in PublishMessage, or a line
-        of an export. If a line is invalid, nothing is stored. Each partition stores all of its messages or none. If only some
+        Each line is an object with `payload`, `key`, `headers`, `headerList`, `createTimeMillis`, `tombstone`, `encoding`,
+        `partition` and `ttl` as in PublishMessage, or a line of an export.
+        If a line is invalid, nothing is stored. Each partition stores all of its messages or none. If only some
         partitions succeed, the status is 504, and `metadata.refused` and `metadata.unknown` list the other messages.
       parameters:
         - $ref: '#/components/parameters/topic'
@@ -438,7 +439,12 @@ paths:
             Mq-Offset: { schema: { type: integer, format: int64 } }
             Mq-Timestamp: { schema: { type: string, format: date-time } }
             Mq-Key: { description: The key in base64, schema: { type: string, format: byte } }
-            Mq-Headers: { description: "The message headers, encoded like a query string", schema: { type: string } }
+            Mq-Headers: { description: "The text headers, encoded like a query string", schema: { type: string } }
+            Mq-Raw-Headers:
+              description: Any other headers, like Mq-Headers; a binary value is in base64, and a null header is only its name
+              schema: { type: string }
+            Mq-Create-Time-Millis: { description: The producer's time, schema: { type: integer, format: int64 } }
+            Mq-Tombstone: { description: Present if the payload is null, schema: { type: boolean } }
           content:
             application/octet-stream:
               schema: { type: string, format: binary }
@@ -1444,7 +1450,7 @@ paths:
     delete:
       operationId: closeClientConnection
       tags: [connections]
-      summary: "Close a gRPC connection and stop its consumers"
+      summary: "Close a gRPC or Kafka connection and stop its consumers"
       parameters:
         - $ref: '#/components/parameters/connectionId'
       responses:

@@ -8,6 +8,8 @@ import io.grpc.Status.Code;
 import io.mq.core.error.Reason;
 import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.RawHeader;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +108,48 @@ class MessageContentTest {
                                 .build()))
                 .hasCode(Code.RESOURCE_EXHAUSTED)
                 .hasText("exceeds maximum size", Integer.toString(MESSAGE_BYTES_MAX + FRAME_OVERHEAD));
+        assertNothingIsStored();
+    }
+
+    private static RawHeader header(String name, String hex) {
+        RawHeader.Builder header = RawHeader.newBuilder().setName(name);
+        return (hex == null ? header : header.setValue(ByteString.fromHex(hex))).build();
+    }
+
+    @Test
+    void tombstoneKeepsItsCreateTimeAndEveryKindOfHeader() {
+        List<RawHeader> repeated = List.of(header("a", "31"), header("a", "32"));
+        List<RawHeader> mixed = List.of(header("a", "ff"), header("n", null), header("a", "32"));
+        var tombstone = request().setNullPayload(true).setCreateTime(0);
+        for (List<RawHeader> headers : List.of(List.<RawHeader>of(), repeated, mixed)) {
+            var unused = server.queue()
+                    .publish(tombstone.clone().addAllHeaderList(headers).build());
+        }
+
+        List<Message> received = server.subscribe(Requests.reader("t")).await(3);
+
+        assertThat(received).allMatch(message -> message.getNullPayload() && message.hasCreateTime());
+        assertThat(received).map(Message::getHeaderListList).isEqualTo(List.of(List.of(), repeated, mixed));
+        assertThat(received)
+                .map(Message::getHeadersMap)
+                .isEqualTo(List.of(Map.of(), Map.of("a", "2"), Map.of("a", "2")));
+    }
+
+    @Test
+    void contradictoryOrOversizedExtendedFieldsAreRefused() {
+        assertThatCall(() -> server.queue()
+                        .publish(request()
+                                .setNullPayload(true)
+                                .setPayload(bytes(1))
+                                .build()))
+                .hasFieldViolation("null_payload");
+        assertThatCall(() -> server.queue().publish(request().setCreateTime(-1).build()))
+                .hasFieldViolation("create_time");
+        assertThatCall(() -> server.queue()
+                        .publish(request()
+                                .addHeaderList(header("b", "ff".repeat(HEADER_BYTES_MAX)))
+                                .build()))
+                .hasReason(Reason.HEADERS_TOO_LARGE);
         assertNothingIsStored();
     }
 

@@ -14,6 +14,12 @@ import { figure, Table } from '../../ui/table.js';
  *   since: string, flows: Flow[]}} Connection
  */
 
+/** @type {Record<string, string>} */
+const PROTOCOLS = { grpc: 'gRPC', rest: 'REST', kafka: 'Kafka' };
+
+/** @param {Connection} connection */
+export const protocolOf = ({ protocol }) => PROTOCOLS[protocol] ?? protocol;
+
 const LIST = { label: 'Connections', href: '#/connections' };
 
 /** @type {{label: string, look?: string, cell: (flow: Flow) => unknown}[]} */
@@ -48,7 +54,7 @@ const details = connection => html`
       Address: html`<${Text} value=${connection.address} />`,
       User: html`<${Text} value=${connection.user ?? '–'} />`,
       Client: html`<${Text} value=${connection.clientVersion ?? '–'} />`,
-      Protocol: connection.protocol === 'grpc' ? 'gRPC' : 'REST',
+      Protocol: protocolOf(connection),
       Node: connection.node,
       Since: time(connection.since),
     }} />
@@ -61,7 +67,7 @@ const details = connection => html`
 /** @param {{id: string}} properties */
 export function ConnectionPage({ id }) {
   const polled = /** @type {{data?: Connection, problem?: unknown}} */ (usePolled(path`client-connections/${id}`));
-  const mayClose = !polled.problem && polled.data?.protocol === 'grpc' && mayOnCluster('alter');
+  const mayClose = !polled.problem && polled.data && polled.data.protocol !== 'rest' && mayOnCluster('alter');
   return html`
     <${Heading} title=${id} parent=${LIST}>
       ${mayClose && html`<${Opener} class="danger" dialog=${Close} with=${polled.data}>Close connection<//>`}

@@ -5,7 +5,7 @@ import { html } from '../../ui/html.js';
 import { Choice, Pager, SearchBox, useList } from '../../ui/list.js';
 import { Card, Empty, Heading, Loaded, Notice, Text } from '../../ui/parts.js';
 import { sorted, Table } from '../../ui/table.js';
-import { ConnectionPage } from './connection.js';
+import { ConnectionPage, protocolOf } from './connection.js';
 
 /** @typedef {import('./connection.js').Connection} Connection */
 /** @typedef {{connections: Connection[], total: number, silentNodes: string[]}} Listing */
@@ -26,6 +26,7 @@ const namesOf = direction => ({ flows }) => text(flows
 const COLUMNS = [
   { label: 'Address', sort: 'name', cell: row => html`<a href=${link`connections/${row.id}`}>${text(row.address)}</a>` },
   { label: 'User', look: 'minor short', cell: row => text(row.user) },
+  { label: 'Protocol', look: 'minor muted', cell: protocolOf },
   { label: 'Client', look: 'minor short muted', cell: row => text(row.clientVersion) },
   { label: 'Node', look: 'minor muted', cell: row => row.node },
   { label: 'Since', sort: 'since', look: 'minor muted', cell: row => time(row.since) },

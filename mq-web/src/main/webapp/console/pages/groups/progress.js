@@ -54,6 +54,8 @@ export const Progress = ({ name, group, topics }) => html`
   <${Card} title="Partitions">
     <${Table} label="Partitions" columns=${partitionColumns(name, group.ackMode !== 'QUEUE')} rows=${group.partitions}
         empty=${html`<${Empty} title="It has read nothing yet" command=${consume(name, topics)} />`} />
+    ${group.compactedTopics && html`
+      <p class="muted">Lag is an upper bound in compacted topics: ${group.compactedTopics.join(', ')}.</p>`}
   <//>
   <${Charts} subject=${{ group: name }} latest=${group} charts=${CHARTS} />`;
 
@@ -72,7 +74,9 @@ const clientOf = ({ client, connection }) => (connection && mayOnCluster('descri
   ? html`<a href=${link`connections/${connection}`}><${Text} value=${client} /></a>`
   : html`<${Text} value=${client} />`);
 
-const assignmentOf = ({ topic, partitions }) => html`<div>${topicLink(topic)} ${partitions.join(', ')}</div>`;
+const assignmentOf = ({ topic, partitions }) => (topic
+  ? html`<div>${topicLink(topic)} ${partitions.join(', ')}</div>`
+  : '–');
 
 const MEMBER_COLUMNS = [
   { label: 'Member', cell: member => html`<${Text} value=${member.consumerId} />` },

@@ -10,8 +10,10 @@ const EDITED_CHARS_MAX = 256 * 1024;
 
 const ENCODINGS = [['utf8', 'Text'], ['base64', 'Base64']];
 
-export function draftOf({ key, payload, headers } = { payload: '', headers: {} }) {
-  const draft = { key, payload, headers: Object.entries(headers), isLarge: payload.length > EDITED_CHARS_MAX };
+export function draftOf(message = { payload: '', headers: {} }) {
+  const { key, payload, headers, headerList, createTimeMillis, tombstone } = message;
+  const isLarge = payload.length > EDITED_CHARS_MAX;
+  const draft = { key, payload, headers: Object.entries(headers), headerList, createTimeMillis, tombstone, isLarge };
   const texts = [key ?? '', payload].map(base64 => (draft.isLarge ? undefined : textOf(bytesOf(base64))));
   return texts.includes(undefined)
     ? { ...draft, encoding: 'base64' }
@@ -28,18 +30,33 @@ export function contentOf({ key, payload, encoding, headers }) {
   return { key, payload, encoding, headers: Object.fromEntries(given) };
 }
 
+/** The members that only a new message has. Binary, null and repeated headers are kept, though the form lacks them. */
+export function extrasOf({ headers, headerList, createTimeMillis, tombstone }) {
+  const names = new Set(headers.map(([name]) => name));
+  const kept = headerList?.filter(({ name, value }) => value === undefined || names.has(name));
+  return { headerList: kept, createTimeMillis, ...(tombstone && { tombstone, payload: '' }) };
+}
+
 export function Editor({ draft, onChange, hasKey }) {
   const change = members => onChange({ ...draft, ...members });
   return html`
     ${draft.isLarge
       ? html`<${Notice} text="The payload is too large to edit here, and stays as it is." />`
-      : html`<${Field} label="Payload" rows="7" initial=${draft.payload} onValue=${payload => change({ payload })} />`}
+      : html`
+        <${Field} label="Payload" rows="7" initial=${draft.payload} disabled=${hasKey && draft.tombstone}
+            onValue=${payload => change({ payload })} />`}
     <div class="fields">
       ${hasKey && html`
         <${Field} label="Key" initial=${draft.key} onValue=${key => change({ key: key || undefined })} />`}
       <${Field} label="${hasKey ? 'Key and payload are' : 'The payload is'} written as" options=${ENCODINGS}
           initial=${draft.encoding} disabled=${draft.isLarge} onValue=${encoding => change({ encoding })} />
     </div>
+    ${hasKey && html`
+      <label>
+        <input type="checkbox" checked=${Boolean(draft.tombstone)}
+            onChange=${event => change({ tombstone: event.target.checked })} />
+        ${' '}Tombstone, which deletes from a compacted topic
+      </label>`}
     <${Headers} headers=${draft.headers} onChange=${headers => change({ headers })} />`;
 }
 

@@ -31,20 +31,48 @@ export function Panel({ place, children }) {
 
 const code = text => html`<code><${Text} value=${text} charsMax=${SHOWN_BYTES_MAX} /></code>`;
 
+function headerValue({ value, base64 }) {
+  if (base64 !== undefined) {
+    return html`${code(previewOf(base64, SHOWN_BYTES_MAX))} <span class="muted">binary</span>`;
+  }
+  return value === undefined ? html`<span class="muted">null</span>` : code(value);
+}
+
+/** Returns pairs of a name and its values. */
+function namedHeaders({ headers, headerList }) {
+  const values = new Map();
+  for (const header of headerList ?? Object.entries(headers).map(([name, value]) => ({ name, value }))) {
+    if (!values.has(header.name)) {
+      values.set(header.name, []);
+    }
+    values.get(header.name).push(html`<div>${headerValue(header)}</div>`);
+  }
+  return [...values];
+}
+
+/** A producer may give any number, but a Date has a smaller range. */
+function createTimeOf({ createTimeMillis }) {
+  const date = new Date(createTimeMillis);
+  return Number.isNaN(date.getTime()) ? createTimeMillis : time(date.toISOString()) + millis(date.toISOString());
+}
+
 /** `facts` are shown with the message's own. */
 export function Content({ topic, message, facts }) {
-  const { timestamp, key, headers } = message;
+  const { timestamp, key } = message;
   const traceId = traceIdOf(message);
-  const named = Object.entries(headers).map(([name, value]) => [name, code(value)]);
+  const named = namedHeaders(message);
   return html`
     <${Facts} of=${{
       Time: timestamp && html`<time title=${timestamp}>${time(timestamp)}${millis(timestamp)}</time>`,
+      Created: createTimeOf(message),
       Key: key && code(previewOf(key, SHOWN_BYTES_MAX)),
       'Trace id': traceId && html`${code(traceId)} <${CopyButton} text=${traceId}>Copy id<//>`,
       ...facts,
     }} />
     ${named.length > 0 && html`<h3>Headers</h3><${Facts} of=${Object.fromEntries(named)} />`}
-    <${Payload} key=${message.payload} topic=${topic} message=${message} />`;
+    ${message.tombstone
+      ? html`<${Notice} text="This is a tombstone: its payload is null. In a compacted topic, it deletes its key." />`
+      : html`<${Payload} key=${message.payload} topic=${topic} message=${message} />`}`;
 }
 
 /** `views` has the ways to show a payload by their names, the best one first. */

@@ -136,7 +136,10 @@ function Edit({ queue, message }) {
     const content = contentOf(draft);
     const removeHeaders = Object.keys(message.headers).filter(name => !Object.hasOwn(content.headers, name));
     const target = `${queuePath(queue)}/messages/${message.partition}/${message.offset}`;
-    await api.patch(target, { ...content, removeHeaders });
+    // Setting an unchanged header would drop its other values, and setting a payload would end a tombstone.
+    const headers = Object.fromEntries(Object.entries(content.headers).filter(([name, value]) => message.headers[name] !== value));
+    const payload = message.tombstone && content.payload === '' ? undefined : content.payload;
+    await api.patch(target, { ...content, payload, headers, removeHeaders });
     return `Saved message ${placeOf(message)}`;
   }
   return html`

@@ -31,7 +31,9 @@ const COLUMNS = [
 
 function payloadColumn(protobuf) {
   const preview = message => (protobuf && readingOf(message, protobuf).decoded) ?? previewOf(message.payload);
-  return { label: 'Payload', look: 'mono rest', cell: message => html`<${Text} value=${preview(message)} />` };
+  const cell = message =>
+    (message.tombstone ? html`<span class="muted">tombstone</span>` : html`<${Text} value=${preview(message)} />`);
+  return { label: 'Payload', look: 'mono rest', cell };
 }
 
 const SIZE = { label: 'Size', look: 'minor number muted', cell: message => bytes(sizeOf(message)) };

@@ -9,16 +9,20 @@ import { sorted, Table } from '../../ui/table.js';
 import { CreateTopic } from './settings.js';
 import { Topic } from './topic.js';
 
+const upperBound = (number, { compacted }) => (compacted && number > 0
+  ? html`<span title="An upper bound, because the topic is compacted">≤ ${count(number)}</span>`
+  : quiet(count)(number));
+
 const COLUMNS = [
   { label: 'Topic', sort: 'name', cell: topic => topicLink(topic.name) },
   sorted('Partitions', 'partitions', count, 'minor'),
-  sorted('Messages', 'messages', quiet(count)),
+  sorted('Messages', 'messages', upperBound),
   sorted('Size', 'bytes', quiet(bytes), 'minor'),
   sorted('In/s', 'publishedPerSecond', quiet(compact)),
   sorted('Out/s', 'deliveredPerSecond', quiet(compact), 'minor'),
   sorted('Scheduled', 'scheduled', quiet(count), 'minor'),
   sorted('Groups', 'groups', quiet(count), 'minor'),
-  sorted('Lag', 'lag', quiet(count), 'minor'),
+  sorted('Lag', 'lag', upperBound, 'minor'),
   sorted('Dead', 'dead', (dead, { name }) => deadLink(dead, { topic: name }), 'minor'),
 ];
 

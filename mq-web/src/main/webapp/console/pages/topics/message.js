@@ -31,7 +31,7 @@ function Message({ topic, place, may }) {
         ? html`
           <${Content} topic=${topic} message=${message} />
           <${Actions} topic=${topic} message=${message} may=${may} />`
-        : html`<${Empty} title="There is no such message">It may have expired.<//>`)}
+        : html`<${Empty} title="There is no such message">It may have expired, or compaction may have removed it.<//>`)}
       <//>
     <//>`;
 }

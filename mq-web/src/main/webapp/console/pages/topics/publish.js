@@ -3,7 +3,7 @@ import { api, path } from '../../api/client.js';
 import { FormDialog } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
-import { contentOf, draftOf, Editor } from '../messages/editor.js';
+import { contentOf, draftOf, Editor, extrasOf } from '../messages/editor.js';
 
 const listeners = new Set();
 
@@ -17,7 +17,8 @@ export function onPublished(listener) {
 export function Publish({ topic, message }) {
   const [draft, setDraft] = useState(() => draftOf(message));
   async function publish({ to = topic, ...options }) {
-    const done = await api.post(path`topics/${to.trim()}/messages`, { ...contentOf(draft), ...options });
+    const body = { ...contentOf(draft), ...extrasOf(draft), ...options };
+    const done = await api.post(path`topics/${to.trim()}/messages`, body);
     listeners.forEach(listener => listener());
     return done.scheduleId
       ? `Scheduled as ${done.scheduleId}`

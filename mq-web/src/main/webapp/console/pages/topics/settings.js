@@ -10,6 +10,8 @@ import { SettingFields, SettingsCard } from '../../ui/settings.js';
 
 const YES_OR_NO = [['true', 'Yes'], ['false', 'No']];
 
+const POLICIES = [['delete', 'Retention'], ['compact', 'Compaction'], ['compact_delete', 'Compaction and retention']];
+
 const limit = size => (size === 0 ? 'unlimited' : bytes(size));
 
 const PARTITIONS = {
@@ -33,6 +35,10 @@ const CONFIG = [
   { name: 'deleteSettled', label: 'Delete settled', options: YES_OR_NO, hint: 'Deletes messages that no group still needs.' },
   { name: 'validateCompressed', label: 'Validate compressed', options: YES_OR_NO, hint: 'Looks into each batch.' },
   { name: 'destination', label: 'JMS destination', mayBeEmpty: true, hint: 'Refuses all others: queue://orders.' },
+  { name: 'cleanupPolicy', label: 'Cleanup policy', options: POLICIES, hint: 'Compaction keeps the latest message of each key.' },
+  { name: 'tombstoneRetention', label: 'Tombstone retention', hint: 'How long compaction keeps a tombstone: 1d.' },
+  { name: 'compactionLagMin', label: 'Minimum compaction lag', hint: 'How long a message is safe from compaction: 0s.' },
+  { name: 'compactionLagMax', label: 'Maximum compaction lag', hint: 'Closes the active segment at this age: 1d.' },
 ];
 
 export function CreateTopic() {
@@ -60,6 +66,8 @@ export function Settings({ topic, may }) {
     <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save}
         values=${{ partitions: topic.partitions.length, ...topic.config }} sources=${topic.configSources}
         effective=${{ partitions: topic.partitions.length, ...(topic.effectiveConfig ?? topic.config) }} />
+    ${topic.config.kafkaConfig && html`
+      <${Card} title="Settings of Kafka clients"><${Facts} of=${topic.config.kafkaConfig} /><//>`}
     <${Card}>
       <div class="bar">
         <span class="muted">Created ${time(topic.createdAt)}</span>

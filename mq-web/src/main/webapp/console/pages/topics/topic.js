@@ -26,6 +26,10 @@ const TABS = [
   { name: 'settings', label: 'Settings', view: Settings },
 ];
 
+/** The count comes from the offsets, of which compaction removes some. */
+const messageCount = ({ config }, offsets) =>
+  (config.cleanupPolicy?.startsWith('compact') && offsets > 0 ? `at most ${count(offsets)}` : count(offsets));
+
 export function Topic({ name, tabName, query }) {
   const polled = usePolled(path`topics/${name}`);
   const may = useRights({ topic: name });
@@ -43,7 +47,7 @@ export function Topic({ name, tabName, query }) {
     <//>
     <${Loaded} from=${{ ...polled, data: may && polled.data }}>${topic => html`
       <${Facts} look="figures" of=${{
-        'Messages': count(topic.messages),
+        'Messages': messageCount(topic, topic.messages),
         'Size': bytes(topic.bytes),
         ...(topic.tieredBytes > 0 && { 'Local': bytes(topic.localBytes), 'Tiered': bytes(topic.tieredBytes) }),
         'Partitions': count(topic.partitions.length),
@@ -63,7 +67,7 @@ function Traffic({ topic }) {
     { label: 'Partition', cell: row => row.partition },
     figure('Oldest offset', 'startOffset', count, 'minor'),
     figure('Next offset', 'endOffset', count, 'minor'),
-    figure('Messages', 'endOffset', (end, { startOffset }) => count(end - startOffset)),
+    figure('Messages', 'endOffset', (end, { startOffset }) => messageCount(topic, end - startOffset)),
     figure('Size', 'bytes', bytes),
     {
       label: 'Beside the largest',

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Collects records and builds a batch from them. A builder can be reused after each {@link #build}, and keeps its
@@ -58,31 +57,6 @@ public final class BatchBuilder {
     /** Returns the number of bytes that an already encoded record adds to a batch, before compression. */
     public static int sizeOf(ByteBuffer encoded) {
         return 1 + Varint.sizeOf(encoded.remaining()) + encoded.remaining();
-    }
-
-    /**
-     * Copies consecutive records of a stored batch into a new batch, without decoding them. The records keep their
-     * offsets and their append time.
-     *
-     * @param first the index in {@code whole} of the first record to copy
-     */
-    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
-    public static RecordBatch partOf(RecordBatch whole, int first, List<ByteBuffer> records, Compression compression) {
-        int regionSize = records.stream().mapToInt(BatchBuilder::sizeOf).sum();
-        ByteBuffer bytes = allocate(RecordBatch.HEADER_BYTES + regionSize).position(RecordBatch.HEADER_BYTES);
-        for (ByteBuffer record : records) {
-            bytes.put((byte) RecordsRegion.RECORD_TAG);
-            Varint.put(bytes, record.remaining());
-            bytes.put(record.duplicate());
-        }
-        RecordBatch part = RecordBatch.withHeader(
-                compression == Compression.NONE ? bytes.array() : compress(bytes, compression),
-                records.size(),
-                compression,
-                regionSize);
-        part.stampAppendTime(whole.appendTimeMillis());
-        part.stamp(whole.baseOffset() + first, whole.leaderEpoch());
-        return part;
     }
 
     /** Adds a record. Its content is copied, so the caller may reuse the record's buffers. */

@@ -2,13 +2,16 @@ package io.mq.batch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.Record.Header;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,10 +28,14 @@ public final class MessageLine {
     public static final String BASE64 = "base64";
 
     /** The members that describe the message to publish. */
-    public static final List<String> MEMBERS = List.of("payload", "key", "headers", "encoding", "partition", "ttl");
+    public static final List<String> MEMBERS = List.of(
+            "payload", "key", "headers", "encoding", "partition", "ttl", "tombstone", "createTimeMillis", "headerList");
 
     /** The members that the constructor expects as maps if they are objects. */
     public static final Set<String> OBJECT_MEMBERS = Set.of("headers", "error");
+
+    /** The member that the constructor expects as a list if it is an array, with a map for each object in it. */
+    public static final String HEADER_LIST = "headerList";
 
     /** The members that may be left over from an export. */
     private static final Set<String> EXPORT_MEMBERS = Set.of(
@@ -48,6 +55,8 @@ public final class MessageLine {
             "explanation",
             "original",
             "decoded");
+
+    private static final Set<String> ENTRY_MEMBERS = Set.of("name", "value", "base64");
 
     private static final Pattern WHITE_SPACE = Pattern.compile("\\s");
 
@@ -147,15 +156,51 @@ public final class MessageLine {
                 && Stream.of("key", "payload").anyMatch(name -> text(name).contains("\ufffd"));
     }
 
-    public Optional<byte[]> key(String encoding) {
-        return has("key") ? Optional.of(bytes("key", encoding)) : Optional.empty();
-    }
-
-    public byte[] payload(String encoding) {
-        if (!has("payload") && !has("key") && !has("headers")) {
+    /** Returns the message, without the member {@code ttl}. */
+    public Record record(String encoding) {
+        if (Stream.of("payload", "key", "headers", HEADER_LIST).noneMatch(this::has)) {
             throw new InvalidMemberException("payload", "is missing; \"payload\": \"\" makes an empty message");
         }
-        return bytes("payload", encoding);
+        Optional<ByteBuffer> key = has("key") ? Optional.of(ByteBuffer.wrap(bytes("key", encoding))) : Optional.empty();
+        ByteBuffer payload = ByteBuffer.wrap(bytes("payload", encoding));
+        String tombstone = find("tombstone").orElse("false");
+        if (!tombstone.equals("true") && !tombstone.equals("false")) {
+            throw new InvalidMemberException("tombstone", "must be true or false");
+        }
+        if (tombstone.equals("true") && payload.hasRemaining()) {
+            throw new InvalidMemberException("tombstone", "and payload are mutually exclusive; specify only one");
+        }
+        return new Record(
+                key,
+                payload,
+                HeaderLists.merge(headerList(), headers()),
+                has("createTimeMillis")
+                        ? OptionalLong.of(number("createTimeMillis", Long.MAX_VALUE))
+                        : OptionalLong.empty(),
+                tombstone.equals("true"));
+    }
+
+    private List<Header> headerList() {
+        if (!has(HEADER_LIST)) {
+            return List.of();
+        }
+        if (!(members.get(HEADER_LIST) instanceof List<?> entries)
+                || !entries.stream()
+                        .allMatch(entry -> entry instanceof Map<?, ?> map && ENTRY_MEMBERS.containsAll(map.keySet()))) {
+            throw new InvalidMemberException(
+                    HEADER_LIST, "is not a list such as [{\"name\": \"id\", \"base64\": \"/w==\"}]");
+        }
+        try {
+            return entries.stream()
+                    .map(entry -> (Map<?, ?>) entry)
+                    .map(entry -> HeaderLists.fromJson(
+                            textOrNull(entry.get("name")),
+                            textOrNull(entry.get("value")),
+                            textOrNull(entry.get("base64"))))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new InvalidMemberException(HEADER_LIST, e.getMessage());
+        }
     }
 
     private byte[] bytes(String name, String encoding) {
@@ -181,7 +226,7 @@ public final class MessageLine {
     }
 
     /** Returns a new map of the headers, in which a null value has become empty. */
-    public Map<String, String> headers() {
+    private Map<String, String> headers() {
         Map<String, String> headers = new LinkedHashMap<>();
         if (members.get("headers") instanceof Map<?, ?> given) {
             given.forEach((name, value) -> headers.put(textOf(name), textOf(value)));
@@ -193,18 +238,24 @@ public final class MessageLine {
 
     /** Returns the target partition. An export has none, because its partition belongs to the source topic. */
     public Optional<Integer> partition() {
-        return isExport() ? Optional.empty() : find("partition").map(MessageLine::parsePartition);
+        return isExport() || !has("partition")
+                ? Optional.empty()
+                : Optional.of((int) number("partition", Integer.MAX_VALUE));
     }
 
-    private static int parsePartition(String text) {
+    private long number(String name, long max) {
+        String text = text(name);
         try {
             if (text.length() <= DIGITS_MAX && !text.startsWith("-")) {
-                return new BigDecimal(text).intValueExact();
+                long value = new BigDecimal(text).longValueExact();
+                if (value <= max) {
+                    return value;
+                }
             }
         } catch (ArithmeticException | NumberFormatException e) {
             // Reported below, like a negative number.
         }
-        throw new InvalidMemberException("partition", "must be a non-negative integer");
+        throw new InvalidMemberException(name, "must be a non-negative integer");
     }
 
     /** Returns a member as text, unless it is absent or null. */
@@ -218,6 +269,10 @@ public final class MessageLine {
 
     private String text(String name) {
         return textOf(members.get(name));
+    }
+
+    private static String textOrNull(Object value) {
+        return value == null ? null : textOf(value);
     }
 
     private static String textOf(Object value) {

@@ -191,11 +191,13 @@ public record Record(
     }
 
     /**
-     * Returns the estimated heap size of the header objects, excluding their text. The first 16 headers are not
-     * counted, so the result is 0 for most records.
+     * Returns the estimated heap size of the header objects. The first 16 headers are not
+     * counted, so the result is 0 for most records. If a header is not text, the content of all headers is added,
+     * because a response then carries them both as a map and as a list.
      */
     public int headerOverheadBytes() {
-        return Math.max(0, headers.size() - UNCOUNTED_HEADERS) * HEADER_HEAP_BYTES;
+        return Math.max(0, headers.size() - UNCOUNTED_HEADERS) * HEADER_HEAP_BYTES
+                + (hasOnlyTextHeaders() ? 0 : headerBytes());
     }
 
     /** Returns the record's size plus its {@linkplain #headerOverheadBytes header overhead}. */

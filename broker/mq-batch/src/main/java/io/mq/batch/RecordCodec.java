@@ -69,6 +69,10 @@ public final class RecordCodec {
     static final int CREATE_TIME = 11 << 3;
     static final int NULL_PAYLOAD = 12 << 3;
     static final int RAW_HEADER = 13 << 3 | 2;
+
+    /** A field of {@code mq.Record} that only requests and responses use. */
+    private static final int HEADER_LIST = 14 << 3 | 2;
+
     static final int ENTRY_NAME = 1 << 3 | 2;
     static final int ENTRY_VALUE = 2 << 3 | 2;
 
@@ -297,6 +301,11 @@ public final class RecordCodec {
         return new RecordReader().read(source).createTimeMillis();
     }
 
+    /** Like {@link #key}, but returns {@link Record#hasExtendedFields}. */
+    public static boolean hasExtendedFields(ByteBuffer source) {
+        return decodeWithEncodedHeaders(source.slice(), false).hasExtendedFields();
+    }
+
     /**
      * Checks that any protobuf parser can read the record: it must be well-formed, and its text must be valid UTF-8.
      *
@@ -349,6 +358,8 @@ public final class RecordCodec {
                 headers++;
             } else if (tag == CREATE_TIME) {
                 createTimeMillis = number(in, tag);
+            } else if (tag == HEADER_LIST) {
+                throw new InvalidBatchException("header_list is not stored; in a batch, use headers and raw_headers");
             } else {
                 skip(in, tag);
             }
@@ -410,6 +421,8 @@ public final class RecordCodec {
             if (isHeader(tag)) {
                 skipHeader(in, tag, isTextChecked);
                 headers++;
+            } else if (tag == HEADER_LIST && isTextChecked) {
+                skipHeader(in, RAW_HEADER, true);
             } else {
                 skip(in, tag);
             }

@@ -157,6 +157,12 @@ class RecordCodecTest {
         assertThat(record.sizeInBytes()).isEqualTo(1 + 2 + 2 + 1);
     }
 
+    @Test
+    void headerListIsRefusedInABatchInsteadOfBeingLost() {
+        assertThatThrownBy(() -> RecordCodec.requirePublishable(bytes(0x72, 0)))
+                .hasMessageContaining("use headers and raw_headers");
+    }
+
     /** Otherwise a cleaner would delete a key whose value every reader sees. */
     @Test
     void nullFlagBesideAPayloadIsIgnored() {

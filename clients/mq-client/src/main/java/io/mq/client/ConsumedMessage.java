@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A message received by a {@link Consumer}. Its content is decoded on first access. A reference to the message keeps
@@ -52,6 +53,22 @@ public final class ConsumedMessage {
         return batch.timestamp();
     }
 
+    /** Returns the time that the producer gave the message, if it gave one. */
+    public Optional<Instant> createTime() {
+        OptionalLong millis = record().createTimeMillis();
+        return millis.isPresent() ? Optional.of(Instant.ofEpochMilli(millis.getAsLong())) : Optional.empty();
+    }
+
+    /** Returns whether the payload is null. The payload methods then return an empty value. */
+    public boolean isTombstone() {
+        return record().isTombstone();
+    }
+
+    /** Returns a message with the same content, for publishing it elsewhere. */
+    public Message toMessage() {
+        return Message.of(record());
+    }
+
     /** Returns a read-only view of the payload, without copying it. */
     public ByteBuffer payload() {
         return rawPayload().asReadOnlyBuffer();
@@ -77,10 +94,10 @@ public final class ConsumedMessage {
         return record().headers();
     }
 
-    /** Returns the value of the first header with this name, if there is one. */
+    /** Returns the value of the first text header with this name, if there is one. */
     public Optional<String> header(String name) {
         return headers().stream()
-                .filter(header -> header.name().equals(name))
+                .filter(header -> header.isText() && header.name().equals(name))
                 .map(Header::value)
                 .findFirst();
     }

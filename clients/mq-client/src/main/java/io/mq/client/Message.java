@@ -6,6 +6,7 @@ import io.mq.client.internal.support.Arguments;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +47,16 @@ public final class Message {
         return new Message(new Record(Optional.empty(), payload, List.of()), ANY_PARTITION);
     }
 
+    /** Creates a message with a null payload, which deletes this key from a compacted topic. */
+    public static Message tombstone(byte[] key) {
+        return of(Record.tombstone(ByteBuffer.wrap(key)));
+    }
+
+    /** Creates a tombstone whose key is this text encoded as UTF-8. */
+    public static Message tombstone(String key) {
+        return tombstone(key.getBytes(StandardCharsets.UTF_8));
+    }
+
     /**
      * Wraps a complete record, which avoids one copy of the header list per header.
      *
@@ -60,8 +71,7 @@ public final class Message {
      * differs from no key.
      */
     public Message withKey(byte[] key) {
-        return new Message(
-                new Record(Optional.of(ByteBuffer.wrap(key)), record.payload(), record.headers()), partition);
+        return new Message(record.withKey(Optional.of(ByteBuffer.wrap(key))), partition);
     }
 
     /** Returns a copy whose key is this text encoded as UTF-8. */
@@ -74,11 +84,26 @@ public final class Message {
      * see only one value per name.
      */
     public Message withHeader(String name, String value) {
-        Objects.requireNonNull(name, "name");
-        Objects.requireNonNull(value, "value");
+        return withHeader(new Header(name, value));
+    }
+
+    /** Returns a copy with an additional header. {@link Header#of} creates one with a binary or null value. */
+    public Message withHeader(Header header) {
+        Objects.requireNonNull(header.name(), "name");
+        Objects.requireNonNull(header.value(), "value");
         List<Header> headers = new ArrayList<>(record.headers());
-        headers.add(new Header(name, value));
-        return new Message(new Record(record.key(), record.payload(), List.copyOf(headers)), partition);
+        headers.add(header);
+        return new Message(record.withHeaders(List.copyOf(headers)), partition);
+    }
+
+    /**
+     * Returns a copy with a create time, which Kafka's consumers see as the record's timestamp. It is stored in
+     * milliseconds, and does not affect retention or expiry.
+     *
+     * @throws IllegalArgumentException if the time is before 1970
+     */
+    public Message withCreateTime(Instant time) {
+        return new Message(record.withCreateTime(time.toEpochMilli()), partition);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.mq.client.internal.support.Times;
 import io.mq.proto.TopicConfig;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -21,6 +22,8 @@ import java.util.OptionalLong;
  * @param keepUnsettled whether retention keeps messages that a queue group has not settled
  * @param localRetention how long the nodes keep segments that are in the object store; empty without tiered storage
  * @param deleteSettled whether a message is deleted once every group of the topic has settled or committed it
+ * @param cleanup whether and how the topic is compacted
+ * @param kafkaConfig the settings that Kafka clients have made and that have no component here; read-only
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -30,7 +33,9 @@ public record TopicSettings(
         Optional<Duration> ttl,
         Optional<Boolean> keepUnsettled,
         Optional<Duration> localRetention,
-        Optional<Boolean> deleteSettled) {
+        Optional<Boolean> deleteSettled,
+        CleanupSettings cleanup,
+        Map<String, String> kafkaConfig) {
 
     /** The special local retention value that removes the setting. */
     private static final Duration ALWAYS_LOCAL = ChronoUnit.FOREVER.getDuration();
@@ -67,6 +72,44 @@ public record TopicSettings(
                 Optional.empty());
     }
 
+    /** Creates settings in which {@code cleanup} and {@code kafkaConfig} are empty. */
+    public TopicSettings(
+            Optional<Duration> retention,
+            OptionalLong retentionBytes,
+            OptionalInt messageBytesMax,
+            Optional<Boolean> validateCompressed,
+            Optional<Duration> ttl,
+            Optional<Boolean> keepUnsettled,
+            Optional<Duration> localRetention,
+            Optional<Boolean> deleteSettled) {
+        this(
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                localRetention,
+                deleteSettled,
+                CleanupSettings.NONE,
+                Map.of());
+    }
+
+    /** Returns a copy with these settings for compaction. */
+    public TopicSettings withCleanup(CleanupSettings settings) {
+        return new TopicSettings(
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                localRetention,
+                deleteSettled,
+                settings,
+                kafkaConfig);
+    }
+
     /**
      * Returns a copy with this value for {@code deleteSettled}. If true, a topic without groups keeps no messages,
      * unless {@code keepUnsettled} is true as well.
@@ -80,7 +123,9 @@ public record TopicSettings(
                 ttl,
                 keepUnsettled,
                 localRetention,
-                Optional.of(delete));
+                Optional.of(delete),
+                cleanup,
+                kafkaConfig);
     }
 
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
@@ -93,7 +138,9 @@ public record TopicSettings(
                 Optional.of(time),
                 keepUnsettled,
                 localRetention,
-                deleteSettled);
+                deleteSettled,
+                cleanup,
+                kafkaConfig);
     }
 
     /**
@@ -109,7 +156,9 @@ public record TopicSettings(
                 ttl,
                 Optional.of(keep),
                 localRetention,
-                deleteSettled);
+                deleteSettled,
+                cleanup,
+                kafkaConfig);
     }
 
     /**
@@ -126,7 +175,9 @@ public record TopicSettings(
                 ttl,
                 keepUnsettled,
                 Optional.of(time),
-                deleteSettled);
+                deleteSettled,
+                cleanup,
+                kafkaConfig);
     }
 
     /**
@@ -146,7 +197,9 @@ public record TopicSettings(
                 Fields.optional(config.hasTtl(), Times.of(config.getTtl())),
                 Fields.optional(config.hasKeepUnsettled(), config.getKeepUnsettled()),
                 Fields.optional(config.hasLocalRetention(), Times.of(config.getLocalRetention())),
-                Fields.optional(config.hasDeleteSettled(), config.getDeleteSettled()));
+                Fields.optional(config.hasDeleteSettled(), config.getDeleteSettled()),
+                CleanupSettings.from(config),
+                config.getKafkaConfigMap());
     }
 
     TopicConfig toProto() {
@@ -158,6 +211,7 @@ public record TopicSettings(
         ttl.map(Times::toProto).ifPresent(config::setTtl);
         keepUnsettled.ifPresent(config::setKeepUnsettled);
         deleteSettled.ifPresent(config::setDeleteSettled);
+        cleanup.addTo(config);
         if (localRetention.equals(Optional.of(ALWAYS_LOCAL))) {
             config.setRemoveLocalRetention(true);
         } else {

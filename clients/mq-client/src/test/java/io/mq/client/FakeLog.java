@@ -42,7 +42,7 @@ final class FakeLog {
     long append(RecordBatch batch) {
         long offset = end();
         batch.stampAppendTime(1_000_000 + offset);
-        batch.stamp(offset, 1);
+        batch.stamp(offset);
         batches.add(batch);
         if (batch.producerId() != 0) {
             ProducerState state = producers.computeIfAbsent(batch.producerId(), id -> new ProducerState());

@@ -29,10 +29,15 @@ final class ProtoOutput {
     /** Writes an int32, int64 or enum field, unless it has the default value. */
     void number(int field, long value) {
         if (value != 0) {
-            ensureRoom(PREFIX_BYTES_MAX);
-            varint(field << 3 | WireFormat.WIRETYPE_VARINT);
-            varint(value);
+            optionalNumber(field, value);
         }
+    }
+
+    /** Writes a number even if it is 0, for a field that is declared optional. */
+    void optionalNumber(int field, long value) {
+        ensureRoom(PREFIX_BYTES_MAX);
+        varint(field << 3 | WireFormat.WIRETYPE_VARINT);
+        varint(value);
     }
 
     void string(int field, String value) {

@@ -6,10 +6,12 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.mq.batch.EncodedHeaders;
+import io.mq.batch.HeaderLists;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordCodec;
+import io.mq.batch.RecordReader;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
@@ -17,18 +19,20 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.MessageId;
 import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
+import io.mq.proto.RawHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** Converts published and delivered messages between their protobuf form and the broker's types. */
 public final class RecordMessages {
@@ -60,17 +64,58 @@ public final class RecordMessages {
     }
 
     public static List<Header> headers(Map<String, String> given) {
-        List<Header> headers = new ArrayList<>(given.size());
-        given.forEach((name, value) -> headers.add(new Header(name, value)));
-        return headers;
+        return HeaderLists.merge(List.of(), given);
     }
 
     private static Record record(io.mq.proto.PublishRequest request) {
+        return record(
+                request.hasKey() ? request.getKey() : null,
+                request.getPayload(),
+                HeaderLists.merge(headers(request.getHeaderListList()), request.getHeadersMap()),
+                request.hasCreateTime() ? OptionalLong.of(request.getCreateTime()) : OptionalLong.empty(),
+                request.getNullPayload());
+    }
 
+    static Record record(io.mq.proto.Record record) {
+        List<Header> headers = HeaderLists.merge(headers(record.getHeaderListList()), record.getHeadersMap());
+        headers.addAll(headers(record.getRawHeadersList()));
+        return record(
+                record.hasKey() ? record.getKey() : null,
+                record.getPayload(),
+                headers,
+                record.hasCreateTime() ? OptionalLong.of(record.getCreateTime()) : OptionalLong.empty(),
+                record.getNullPayload());
+    }
+
+    private static Record record(
+            ByteString key, ByteString payload, List<Header> headers, OptionalLong createTime, boolean isTombstone) {
+        if (isTombstone && !payload.isEmpty()) {
+            throw Bounds.invalid("null_payload", "and payload are mutually exclusive; set only one");
+        }
+        if (createTime.orElse(0) < 0) {
+            throw Bounds.invalid("create_time", "must not be negative; leave it unset if there is none");
+        }
         return new Record(
-                request.hasKey() ? Optional.of(request.getKey().asReadOnlyByteBuffer()) : Optional.empty(),
-                request.getPayload().asReadOnlyByteBuffer(),
-                headers(request.getHeadersMap()));
+                Optional.ofNullable(key).map(ByteString::asReadOnlyByteBuffer),
+                payload.asReadOnlyByteBuffer(),
+                headers,
+                createTime,
+                isTombstone);
+    }
+
+    private static List<Header> headers(List<RawHeader> given) {
+        return given.isEmpty()
+                ? List.of()
+                : given.stream()
+                        .map(header -> Header.of(
+                                header.getName(),
+                                header.hasValue() ? header.getValue().asReadOnlyByteBuffer() : null))
+                        .toList();
+    }
+
+    static RawHeader toProto(Header header) {
+        RawHeader.Builder raw = RawHeader.newBuilder().setName(header.name());
+        return (header.isNull() ? raw : raw.setValue(UnsafeByteOperations.unsafeWrap(header.bytes()))).build();
     }
 
     public static Optional<Durability> durability(io.mq.proto.Durability durability) {
@@ -134,7 +179,7 @@ public final class RecordMessages {
 
     /**
      * Parses a stored record directly as a {@link Message}. This works because both formats use the same protobuf field
-     * numbers (2, 3 and 6) for key, payload and headers.
+     * numbers. A record that needs {@code header_list} is decoded instead.
      */
     private static Message.Builder content(ByteBuffer record) {
         if (RecordCodec.hasManyHeaders(record)) {
@@ -144,7 +189,11 @@ public final class RecordMessages {
         try {
             Message.Builder content = Message.newBuilder().mergeFrom(in);
             in.checkLastTagWas(0);
-            return content.clearToken();
+            boolean isComplete = content.getHeadersCount()
+                            == new RecordReader().read(record).headerCount()
+                    && content.getCreateTime() >= 0
+                    && (!content.getNullPayload() || content.getPayload().isEmpty());
+            return isComplete ? content.clearToken().clearHeaderList() : decodedContent(record);
         } catch (IOException e) {
             // Fall back to the record decoder. Either the record is malformed, or it has unknown fields whose numbers
             // mean something else in {@link Message}.
@@ -159,13 +208,17 @@ public final class RecordMessages {
 
     public static Message.Builder content(Record record) {
         Message.Builder content = Message.newBuilder()
-                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
+                .setPayload(ByteString.copyFrom(record.payload().duplicate()))
+                .setNullPayload(record.isTombstone());
+        record.createTimeMillis().ifPresent(content::setCreateTime);
         record.key().ifPresent(key -> content.setKey(ByteString.copyFrom(key.duplicate())));
         if (record.headers() instanceof EncodedHeaders encoded) {
-            return content.setUnknownFields(asField(encoded));
+            return content.setUnknownFields(asFields(encoded, record.needsHeaderList()));
         }
-        record.headers().forEach(header -> content.putHeaders(header.name(), header.value()));
-        return content;
+        if (record.needsHeaderList()) {
+            record.headers().forEach(header -> content.addHeaderList(toProto(header)));
+        }
+        return record.headers().isEmpty() ? content : content.putAllHeaders(HeaderLists.textOf(record.headers()));
     }
 
     static io.mq.proto.Record toRecord(Record record) {
@@ -173,7 +226,10 @@ public final class RecordMessages {
         var converted = io.mq.proto.Record.newBuilder()
                 .setPayload(content.getPayload())
                 .putAllHeaders(content.getHeadersMap())
+                .addAllHeaderList(content.getHeaderListList())
+                .setNullPayload(record.isTombstone())
                 .setUnknownFields(content.getUnknownFields());
+        record.createTimeMillis().ifPresent(converted::setCreateTime);
         if (content.hasKey()) {
             converted.setKey(content.getKey());
         }
@@ -182,15 +238,22 @@ public final class RecordMessages {
 
     /**
      * Wraps the encoded headers as protobuf unknown fields, to save memory. The client receives the same bytes as from
-     * the {@code headers} map, but building that map would take several times as much heap.
+     * {@code headers} and {@code header_list}, but building those would take several times as much heap.
      */
-    private static UnknownFieldSet asField(EncodedHeaders headers) {
-        UnknownFieldSet.Field.Builder entries = UnknownFieldSet.Field.newBuilder();
+    private static UnknownFieldSet asFields(EncodedHeaders headers, boolean needsList) {
+        UnknownFieldSet.Field.Builder map = UnknownFieldSet.Field.newBuilder();
+        UnknownFieldSet.Field.Builder list = UnknownFieldSet.Field.newBuilder();
         for (int number = 0; number < headers.size(); number++) {
-            entries.addLengthDelimited(UnsafeByteOperations.unsafeWrap(headers.entry(number)));
+            if (headers.isText(number)) {
+                map.addLengthDelimited(UnsafeByteOperations.unsafeWrap(headers.entry(number)));
+            }
+            if (needsList) {
+                list.addLengthDelimited(toProto(headers.get(number)).toByteString());
+            }
         }
         return UnknownFieldSet.newBuilder()
-                .addField(Message.HEADERS_FIELD_NUMBER, entries.build())
+                .addField(Message.HEADERS_FIELD_NUMBER, map.build())
+                .addField(Message.HEADER_LIST_FIELD_NUMBER, list.build())
                 .build();
     }
 }

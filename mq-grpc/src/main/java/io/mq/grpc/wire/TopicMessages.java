@@ -3,6 +3,8 @@ package io.mq.grpc.wire;
 import io.mq.core.broker.topic.Shredded;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.proto.RetiredMasterKey;
@@ -41,7 +43,37 @@ public final class TopicMessages {
                         config.hasDeleteSettled() ? Optional.of(config.getDeleteSettled()) : Optional.empty())
                 .withOptional(
                         TopicSetting.DESTINATION,
-                        config.hasDestination() ? Optional.of(config.getDestination()) : Optional.empty());
+                        config.hasDestination() ? Optional.of(config.getDestination()) : Optional.empty())
+                .withOptional(TopicSetting.CLEANUP_POLICY, policy(config.getCleanupPolicy()))
+                .withOptional(
+                        TopicSetting.TOMBSTONE_RETENTION,
+                        Times.optional(
+                                "config.tombstone_retention",
+                                config.hasTombstoneRetention(),
+                                config.getTombstoneRetention()))
+                .withOptional(
+                        TopicSetting.COMPACTION_LAG_MIN,
+                        Times.optional(
+                                "config.compaction_lag_min",
+                                config.hasCompactionLagMin(),
+                                config.getCompactionLagMin()))
+                .withOptional(
+                        TopicSetting.COMPACTION_LAG_MAX,
+                        Times.optional(
+                                "config.compaction_lag_max",
+                                config.hasCompactionLagMax(),
+                                config.getCompactionLagMax()));
+    }
+
+    private static Optional<CleanupPolicy> policy(io.mq.proto.CleanupPolicy policy) {
+        return switch (policy) {
+            case CLEANUP_POLICY_UNSPECIFIED -> Optional.empty();
+            case CLEANUP_POLICY_DELETE -> Optional.of(CleanupPolicy.DELETE);
+            case CLEANUP_POLICY_COMPACT -> Optional.of(CleanupPolicy.COMPACT);
+            case CLEANUP_POLICY_COMPACT_DELETE -> Optional.of(CleanupPolicy.COMPACT_DELETE);
+            case UNRECOGNIZED ->
+                throw Bounds.invalid("config.cleanup_policy", "must be a value of CleanupPolicy, or unset");
+        };
     }
 
     static io.mq.proto.TopicConfig toProto(TopicConfig config) {
@@ -55,6 +87,13 @@ public final class TopicMessages {
         config.get(TopicSetting.DELETE_SETTLED).ifPresent(response::setDeleteSettled);
         config.get(TopicSetting.DESTINATION).ifPresent(response::setDestination);
         config.localRetention().map(Times::toProto).ifPresent(response::setLocalRetention);
+        config.get(TopicSetting.CLEANUP_POLICY)
+                .map(policy -> io.mq.proto.CleanupPolicy.valueOf("CLEANUP_POLICY_" + policy.name()))
+                .ifPresent(response::setCleanupPolicy);
+        config.get(TopicSetting.TOMBSTONE_RETENTION).map(Times::toProto).ifPresent(response::setTombstoneRetention);
+        config.get(TopicSetting.COMPACTION_LAG_MIN).map(Times::toProto).ifPresent(response::setCompactionLagMin);
+        config.get(TopicSetting.COMPACTION_LAG_MAX).map(Times::toProto).ifPresent(response::setCompactionLagMax);
+        config.get(TopicSetting.KAFKA_CONFIG).ifPresent(kafka -> response.putAllKafkaConfig(kafka.values()));
         return response.build();
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.mq.batch.BatchParser;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.ProtoInput;
-import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.transaction.RequestId;
@@ -65,22 +64,13 @@ public final class TransactionMessages {
         return new TransactionRequest.Publish(
                 publish.getTopic(),
                 publish.hasPartition() ? OptionalInt.of(publish.getPartition()) : OptionalInt.empty(),
-                publish.getMessagesList().stream()
-                        .map(TransactionMessages::record)
-                        .toList(),
+                publish.getMessagesList().stream().map(RecordMessages::record).toList(),
                 publish.hasBatch() ? Optional.of(batch(publish.getBatch().toByteString())) : Optional.empty(),
                 switch (publish.getDueCase()) {
                     case DELIVER_AT -> RecordMessages.due(publish.getDeliverAt());
                     case DELAY -> RecordMessages.due(publish.getDelay());
                     case DUE_NOT_SET -> Due.NOW;
                 });
-    }
-
-    private static Record record(io.mq.proto.Record record) {
-        return new Record(
-                record.hasKey() ? Optional.of(record.getKey().asReadOnlyByteBuffer()) : Optional.empty(),
-                record.getPayload().asReadOnlyByteBuffer(),
-                RecordMessages.headers(record.getHeadersMap()));
     }
 
     private static RecordBatch batch(ByteString encoded) {

@@ -101,18 +101,36 @@ public final class WorkerResponses {
         if (record.key().isPresent()) {
             out.bytes(Message.KEY_FIELD_NUMBER, record.key().get());
         }
-        // A repeated name needs no special care, because protobuf parsers keep its last value.
-        if (record.headers() instanceof EncodedHeaders encoded) {
+        if (record.createTimeMillis().isPresent()) {
+            out.optionalNumber(
+                    Message.CREATE_TIME_FIELD_NUMBER, record.createTimeMillis().getAsLong());
+        }
+        out.number(Message.NULL_PAYLOAD_FIELD_NUMBER, record.isTombstone() ? 1 : 0);
+        writeHeaderMap(record.headers(), out);
+        if (record.needsHeaderList()) {
+            for (Header header : record.headers()) {
+                out.message(Message.HEADER_LIST_FIELD_NUMBER, RecordMessages.toProto(header));
+            }
+        }
+    }
+
+    /** A repeated name needs no special care, because protobuf parsers keep its last value. */
+    private static void writeHeaderMap(List<Header> headers, ProtoOutput out) {
+        if (headers instanceof EncodedHeaders encoded) {
             for (int i = 0; i < encoded.size(); i++) {
-                out.bytes(Message.HEADERS_FIELD_NUMBER, encoded.entry(i));
+                if (encoded.isText(i)) {
+                    out.bytes(Message.HEADERS_FIELD_NUMBER, encoded.entry(i));
+                }
             }
             return;
         }
-        for (Header header : record.headers()) {
-            int start = out.begin(Message.HEADERS_FIELD_NUMBER);
-            out.string(MAP_KEY, header.name());
-            out.string(MAP_VALUE, header.value());
-            out.end(start);
+        for (Header header : headers) {
+            if (header.isText()) {
+                int start = out.begin(Message.HEADERS_FIELD_NUMBER);
+                out.string(MAP_KEY, header.name());
+                out.string(MAP_VALUE, header.value());
+                out.end(start);
+            }
         }
     }
 

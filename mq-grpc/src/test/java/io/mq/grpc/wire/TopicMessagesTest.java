@@ -16,7 +16,14 @@ class TopicMessagesTest {
 
             assertThat(TopicMessages.config(TopicMessages.toProto(config)))
                     .as(setting.name())
-                    .isEqualTo(config);
+                    .isEqualTo(setting == TopicSetting.KAFKA_CONFIG ? TopicConfig.DEFAULTS : config);
         }
+    }
+
+    @Test
+    void kafkaSettingsAreShown() {
+        assertThat(TopicMessages.toProto(TopicConfigs.sample(TopicSetting.KAFKA_CONFIG))
+                        .getKafkaConfigMap())
+                .containsEntry("preallocate", "true");
     }
 }

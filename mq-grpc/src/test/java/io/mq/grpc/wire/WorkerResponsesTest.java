@@ -2,6 +2,7 @@ package io.mq.grpc.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.ExtendedRecords;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
@@ -75,6 +76,18 @@ class WorkerResponsesTest {
             assertThat(full.getMessageId() + shared.getTokenSuffix()).isEqualTo(full.getToken());
             full.clearTopic().clearMessageId().clearToken();
             assertThat(compact.getMessages(i)).isEqualTo((i % 2 == 0 ? full : full.clearTimestamp()).build());
+        }
+    }
+
+    @Test
+    void messagesWithExtendedFieldsMatch() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            Record record = ExtendedRecords.any(random).withCreateTime(i);
+            Record lazy = RecordCodec.decodeLazily(
+                    RecordBatch.of(List.of(record)).records().get(0));
+            assertSameAsGenerated(Stream.of(record, lazy)
+                    .map(form -> new LeasedMessage(new QueuedRecord(TOPIC, 0, 0, Instant.EPOCH, form), 1, "-f0"))
+                    .toList());
         }
     }
 

@@ -6,7 +6,6 @@ import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -44,10 +43,7 @@ public final class BulkJson {
             if (line.lacksEncoding() && !MessageLine.BASE64.equals(assumedEncoding)) {
                 assumedEncoding = encoding;
             }
-            Record record = new Record(
-                    line.key(encoding).map(ByteBuffer::wrap),
-                    ByteBuffer.wrap(line.payload(encoding)),
-                    MessageJson.headersOf(line.headers()));
+            Record record = line.record(encoding);
             messages.add(
                     line.partition().map(OptionalInt::of).orElse(OptionalInt.empty()),
                     line.find("ttl")

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -240,6 +241,11 @@ public final class GroupJson {
             @Schema(description = "The number of consumers; members has an entry per consumer and topic")
             int memberCount,
 
+            @Schema(
+                    description =
+                            "The group's compacted topics, in which lag is an upper bound; absent if there are none")
+            List<String> compactedTopics,
+
             @Schema(description = "Present if the filter may not mean what was intended")
             String warning) {
 
@@ -248,7 +254,9 @@ public final class GroupJson {
          *
          * @param sampled the group's sampled statistics, or empty if the group has just been deleted
          */
-        public static GroupDetails of(GroupDescription group, Optional<GroupSample> sampled) {
+        public static GroupDetails of(
+                GroupDescription group, Optional<GroupSample> sampled, Predicate<String> isCompacted) {
+            List<String> compacted = group.topics().stream().filter(isCompacted).toList();
             Optional<GroupSummary> summary = sampled.map(GroupSummary::of);
             return new GroupDetails(
                     group.group(),
@@ -271,6 +279,7 @@ public final class GroupJson {
                     summary.map(GroupSummary::consumedPerSecond).orElse(null),
                     GroupStall.all(group.group(), group.stalls()),
                     group.memberCount(),
+                    compacted.isEmpty() ? null : compacted,
                     HyphenatedNames.warning(group.settings().filter()).orElse(null));
         }
     }

@@ -1,5 +1,6 @@
 package io.mq.web.representation;
 
+import io.mq.batch.HeaderLists;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.core.broker.fetch.Fetched;
@@ -9,14 +10,16 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
+import io.mq.web.request.Required;
+import io.mq.web.request.Within;
 import io.mq.web.request.WrongShapeAdvice;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The JSON representations of published and fetched messages. */
@@ -24,6 +27,10 @@ public final class MessageJson {
 
     /** The estimated memory of a message in a response, excluding its content. */
     public static final int MESSAGE_OVERHEAD_BYTES = 1024;
+
+    static final String HEADER_LIST = "All headers in order; present only if one is binary, null or repeated";
+    static final String CREATE_TIME = "The time that the producer gave the message, in milliseconds since 1970";
+    static final String TOMBSTONE = "True if the payload is null rather than empty; otherwise absent";
 
     private MessageJson() {}
 
@@ -45,6 +52,18 @@ public final class MessageJson {
             String payload,
 
             Map<String, String> headers,
+
+            @Schema(
+                    nullable = true,
+                    description =
+                            "Headers in order, for values that are binary, null or repeated. A member of headers replaces those of its name, unless it equals their last text value")
+            List<HeaderEntry> headerList,
+
+            @Schema(minimum = "0", description = CREATE_TIME) @Within(min = 0)
+            Long createTimeMillis,
+
+            @Schema(description = "Publish a null payload, which deletes the key from a compacted topic")
+            Boolean tombstone,
 
             @Schema(description = "By default chosen by key, or round-robin without a key")
             Integer partition,
@@ -71,21 +90,58 @@ public final class MessageJson {
             Duration ttl) {
 
         public PublishRequest toRequest(String topic) {
-            Record message = recordOf(encoding, key, payload, headers);
-            return request(topic, message, partition, durability, deadLetter, due(delay, deliverAt), ttl);
+            return request(topic, toRecord(), partition, durability, deadLetter, due(delay, deliverAt), ttl);
+        }
+
+        private Record toRecord() {
+            List<Header> all = HeaderEntry.merge(headerList, headers);
+            if (payload == null && key == null && all.isEmpty()) {
+                throw Field.invalid("payload", "is missing; \"payload\": \"\" makes an empty message");
+            }
+            boolean isTombstone = Boolean.TRUE.equals(tombstone);
+            if (isTombstone && payload != null && !payload.isEmpty()) {
+                throw Field.invalid("tombstone", "and payload are mutually exclusive; specify only one");
+            }
+            Encoding as = encoding == null ? Encoding.BASE64 : encoding;
+            return new Record(
+                    Optional.ofNullable(key).map(text -> as.decode("key", text)),
+                    as.decode("payload", payload == null ? "" : payload),
+                    all,
+                    createTimeMillis == null ? OptionalLong.empty() : OptionalLong.of(createTimeMillis),
+                    isTombstone);
         }
     }
 
-    /** Decodes a message from its JSON members, each of which is null if the client omitted it. */
-    static Record recordOf(Encoding encoding, String key, String payload, Map<String, String> headers) {
-        if (payload == null && key == null && (headers == null || headers.isEmpty())) {
-            throw Field.invalid("payload", "is missing; \"payload\": \"\" makes an empty message");
+    @Schema(
+            description = "A header; with neither value nor base64, its value is null",
+            requiredProperties = "name",
+            additionalProperties = Schema.False.class)
+    public record HeaderEntry(
+            @Required String name,
+            @Schema(description = "A text value") String value,
+            @Schema(description = "A binary value") String base64) {
+
+        static HeaderEntry of(Header header) {
+            return new HeaderEntry(
+                    header.name(), header.isText() ? header.value() : null, HeaderLists.base64Of(header));
         }
-        Encoding as = encoding == null ? Encoding.BASE64 : encoding;
-        return new Record(
-                Optional.ofNullable(key).map(text -> as.decode("key", text)),
-                as.decode("payload", payload == null ? "" : payload),
-                headers == null ? List.of() : headersOf(headers));
+
+        /** Combines the members {@code headerList} and {@code headers}, each of which may be null. */
+        static List<Header> merge(List<HeaderEntry> list, Map<String, String> map) {
+            return HeaderLists.merge(
+                    list == null
+                            ? List.of()
+                            : list.stream().map(HeaderEntry::toHeader).toList(),
+                    map == null ? Map.of() : map);
+        }
+
+        private Header toHeader() {
+            try {
+                return HeaderLists.fromJson(name, value, base64);
+            } catch (IllegalArgumentException e) {
+                throw Field.invalid("headerList", e.getMessage());
+            }
+        }
     }
 
     /** Estimates the memory of a decoded message and its JSON, excluding the encoded key and payload. */
@@ -94,9 +150,7 @@ public final class MessageJson {
     }
 
     public static List<Header> headersOf(Map<String, String> headers) {
-        return headers.entrySet().stream()
-                .map(header -> new Header(header.getKey(), header.getValue()))
-                .toList();
+        return HeaderLists.merge(List.of(), headers);
     }
 
     /**
@@ -166,7 +220,14 @@ public final class MessageJson {
      */
     @Schema(requiredProperties = {"topic", "partition", "startOffset", "endOffset", "messages"})
     public record MessageList(
-            String topic, int partition, long startOffset, long endOffset, List<FetchedMessage> messages) {
+            String topic,
+            int partition,
+            long startOffset,
+            long endOffset,
+            List<FetchedMessage> messages,
+
+            @Schema(description = "True if the topic is compacted, which removes offsets; otherwise absent")
+            Boolean compacted) {
 
         public static MessageList of(Fetched fetched, MessageBody body) {
             return new MessageList(
@@ -176,7 +237,8 @@ public final class MessageJson {
                     fetched.end(),
                     fetched.messages().stream()
                             .map(message -> FetchedMessage.of(fetched, message, body))
-                            .toList());
+                            .toList(),
+                    fetched.topic().config().isCompacted() ? true : null);
         }
     }
 
@@ -188,7 +250,10 @@ public final class MessageJson {
             String key,
             String payload,
             @Schema(ref = "Encoding") String encoding,
-            Map<String, String> headers) {
+            Map<String, String> headers,
+            @Schema(description = HEADER_LIST) List<HeaderEntry> headerList,
+            @Schema(description = CREATE_TIME) Long createTimeMillis,
+            @Schema(description = TOMBSTONE) Boolean tombstone) {
 
         static FetchedMessage of(Fetched fetched, Fetched.Message message, MessageBody body) {
             Content content = Content.of(message.record(), body);
@@ -199,7 +264,10 @@ public final class MessageJson {
                     content.key(),
                     content.payload(),
                     content.encoding(),
-                    content.headers());
+                    content.headers(),
+                    content.headerList(),
+                    content.createTimeMillis(),
+                    content.tombstone());
         }
     }
 
@@ -209,16 +277,22 @@ public final class MessageJson {
             String key,
             String payload,
             @Schema(ref = "Encoding") String encoding,
-            Map<String, String> headers) {
+            Map<String, String> headers,
+            @Schema(description = HEADER_LIST) List<HeaderEntry> headerList,
+            @Schema(description = CREATE_TIME) Long createTimeMillis,
+            @Schema(description = TOMBSTONE) Boolean tombstone) {
 
         static Content of(Record record, MessageBody body) {
-            Map<String, String> headers = new LinkedHashMap<>();
-            record.headers().forEach(header -> headers.put(header.name(), header.value()));
             return new Content(
                     record.key().map(body::encode).orElse(null),
                     body.encode(record.payload()),
                     body.encoding().toString(),
-                    headers);
+                    HeaderLists.textOf(record.headers()),
+                    record.needsHeaderList()
+                            ? record.headers().stream().map(HeaderEntry::of).toList()
+                            : null,
+                    GroupJson.orNull(record.createTimeMillis()),
+                    record.isTombstone() ? true : null);
         }
     }
 }

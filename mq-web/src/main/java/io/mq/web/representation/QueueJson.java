@@ -101,6 +101,9 @@ public final class QueueJson {
             String payload,
             @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers,
+            @Schema(description = MessageJson.HEADER_LIST) List<MessageJson.HeaderEntry> headerList,
+            @Schema(description = MessageJson.CREATE_TIME) Long createTimeMillis,
+            @Schema(description = MessageJson.TOMBSTONE) Boolean tombstone,
             Explained explanation,
             Content original) {
 
@@ -116,6 +119,9 @@ public final class QueueJson {
                     content.payload(),
                     content.encoding(),
                     content.headers(),
+                    content.headerList(),
+                    content.createTimeMillis(),
+                    content.tombstone(),
                     Explained.of(listed.explanation()),
                     listed.original().map(record -> Content.of(record, body)).orElse(null));
         }

@@ -37,6 +37,9 @@ public final class ScheduleJson {
             String payload,
             @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers,
+            @Schema(description = MessageJson.HEADER_LIST) List<MessageJson.HeaderEntry> headerList,
+            @Schema(description = MessageJson.CREATE_TIME) Long createTimeMillis,
+            @Schema(description = MessageJson.TOMBSTONE) Boolean tombstone,
 
             @Schema(description = "The size of the payload before truncation")
             int payloadBytes,
@@ -55,6 +58,9 @@ public final class ScheduleJson {
                     content.payload(),
                     content.encoding(),
                     content.headers(),
+                    content.headerList(),
+                    content.createTimeMillis(),
+                    content.tombstone(),
                     stored.payloadBytes(),
                     stored.isTruncated());
         }

@@ -31,6 +31,9 @@ public final class SearchJson {
             String payload,
             @Schema(ref = "Encoding") String encoding,
             Map<String, String> headers,
+            @Schema(description = MessageJson.HEADER_LIST) List<MessageJson.HeaderEntry> headerList,
+            @Schema(description = MessageJson.CREATE_TIME) Long createTimeMillis,
+            @Schema(description = MessageJson.TOMBSTONE) Boolean tombstone,
 
             @Schema(description = "The size of the payload before truncation")
             int payloadBytes,
@@ -47,6 +50,9 @@ public final class SearchJson {
                     content.payload(),
                     content.encoding(),
                     content.headers(),
+                    content.headerList(),
+                    content.createTimeMillis(),
+                    content.tombstone(),
                     hit.payloadBytes(),
                     hit.isTruncated());
         }

@@ -2,6 +2,8 @@ package io.mq.web.representation;
 
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.config.DurationText;
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.overview.Gauges;
@@ -62,7 +64,31 @@ public final class TopicJson {
             @Schema(
                     description =
                             "The only Jakarta Messaging destination that may use the topic: queue://NAME or topic://NAME. The empty string removes the setting")
-            String destination) {
+            String destination,
+
+            @Schema(
+                    enumeration = {"delete", "compact", "compact_delete"},
+                    description = "Whether retention, compaction or both remove old messages")
+            String cleanupPolicy,
+
+            @Schema(
+                    description =
+                            "How long a tombstone stays after compaction has removed the older messages of its key: a duration, or forever")
+            String tombstoneRetention,
+
+            @Schema(description = "How long a message is safe from compaction: a duration, or forever")
+            String compactionLagMin,
+
+            @Schema(
+                    description =
+                            "The age at which the active segment is closed, so that it can be compacted: a duration, or forever")
+            String compactionLagMax,
+
+            @Schema(
+                    nullable = true,
+                    description =
+                            "The settings that Kafka clients have made and that have no member here; ignored in a request")
+            Map<String, String> kafkaConfig) {
 
         public static TopicConfig read(TopicSettings config) {
             if (config == null) {
@@ -83,7 +109,33 @@ public final class TopicJson {
                             TopicSetting.LOCAL_RETENTION,
                             Optional.ofNullable(config.localRetention).map(TopicSettings::localSpan))
                     .withOptional(TopicSetting.DELETE_SETTLED, Optional.ofNullable(config.deleteSettled))
-                    .withOptional(TopicSetting.DESTINATION, Optional.ofNullable(config.destination));
+                    .withOptional(TopicSetting.DESTINATION, Optional.ofNullable(config.destination))
+                    .withOptional(
+                            TopicSetting.CLEANUP_POLICY,
+                            Optional.ofNullable(config.cleanupPolicy)
+                                    // Also accept Kafka's spelling, compact,delete.
+                                    .map(text -> EnumNames.read(
+                                            "config.cleanupPolicy", text.replace(',', '_'), CleanupPolicy.values())))
+                    .withOptional(
+                            TopicSetting.TOMBSTONE_RETENTION,
+                            compactionSpan("config.tombstoneRetention", config.tombstoneRetention))
+                    .withOptional(
+                            TopicSetting.COMPACTION_LAG_MIN,
+                            compactionSpan("config.compactionLagMin", config.compactionLagMin))
+                    .withOptional(
+                            TopicSetting.COMPACTION_LAG_MAX,
+                            compactionSpan("config.compactionLagMax", config.compactionLagMax));
+        }
+
+        /** Parses a duration in which zero means no time. */
+        private static Optional<Duration> compactionSpan(String name, String given) {
+            return Optional.ofNullable(given)
+                    .map(text -> text.equalsIgnoreCase(FOREVER) ? TopicConfig.FOREVER : Field.duration(name, text));
+        }
+
+        private static String shownCompactionSpan(Optional<Duration> span) {
+            return span.map(time -> time.equals(TopicConfig.FOREVER) ? FOREVER : DurationText.format(time))
+                    .orElse(null);
         }
 
         private static Optional<Duration> span(String name, String given) {
@@ -120,7 +172,14 @@ public final class TopicJson {
                     config.get(TopicSetting.KEEP_UNSETTLED).orElse(null),
                     config.get(TopicSetting.DELETE_SETTLED).orElse(null),
                     config.localRetention().map(DurationText::format).orElse(null),
-                    config.get(TopicSetting.DESTINATION).orElse(null));
+                    config.get(TopicSetting.DESTINATION).orElse(null),
+                    config.get(TopicSetting.CLEANUP_POLICY).map(EnumNames::of).orElse(null),
+                    shownCompactionSpan(config.get(TopicSetting.TOMBSTONE_RETENTION)),
+                    shownCompactionSpan(config.get(TopicSetting.COMPACTION_LAG_MIN)),
+                    shownCompactionSpan(config.get(TopicSetting.COMPACTION_LAG_MAX)),
+                    config.get(TopicSetting.KAFKA_CONFIG)
+                            .map(KafkaTopicConfig::values)
+                            .orElse(null));
         }
     }
 
@@ -158,7 +217,12 @@ public final class TopicJson {
             long lag,
 
             @Schema(description = "The total number of dead messages in the topic's groups")
-            long dead) {
+            long dead,
+
+            @Schema(
+                    description =
+                            "True if the topic is compacted, which makes messages and lag upper bounds; otherwise absent")
+            Boolean compacted) {
         public static List<TopicSummary> all(List<Gauges.TopicReading> topics, Sample sample) {
             Map<String, Sample.Readers> readers = sample.readersOf(
                     topics.stream().map(each -> each.topic().name()).collect(Collectors.toSet()));
@@ -181,7 +245,8 @@ public final class TopicJson {
                     OverviewJson.rounded(rate.delivered()),
                     readers.groups(),
                     readers.lag(),
-                    readers.dead());
+                    readers.dead(),
+                    reading.topic().config().isCompacted() ? true : null);
         }
     }
 

@@ -88,7 +88,10 @@ public final class WorkJson {
             String key,
             String payload,
             @Schema(ref = "Encoding") String encoding,
-            Map<String, String> headers) {
+            Map<String, String> headers,
+            @Schema(description = MessageJson.HEADER_LIST) List<MessageJson.HeaderEntry> headerList,
+            @Schema(description = MessageJson.CREATE_TIME) Long createTimeMillis,
+            @Schema(description = MessageJson.TOMBSTONE) Boolean tombstone) {
 
         static ReceivedMessage of(LeasedMessage leased, MessageBody body) {
             QueuedRecord message = leased.message();
@@ -103,7 +106,10 @@ public final class WorkJson {
                     content.key(),
                     content.payload(),
                     content.encoding(),
-                    content.headers());
+                    content.headers(),
+                    content.headerList(),
+                    content.createTimeMillis(),
+                    content.tombstone());
         }
     }
 

@@ -4,8 +4,10 @@ import io.mq.batch.MessageLine;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Tokenizes a JSON object for {@link MessageLine}. It builds no tree of nested values, which could exhaust the heap. */
@@ -13,6 +15,8 @@ final class LineMembers {
 
     /** Limits the nesting of a value, because the parser keeps an object for each level. */
     private static final int DEPTH_MAX = 255;
+
+    private static final int ENTRY_MEMBERS_MAX = 3;
 
     private static final String ESCAPED = "\"\\\b\f\n\r\t";
     private static final String ESCAPES = "\"\\bfnrt";
@@ -48,10 +52,27 @@ final class LineMembers {
         if (first == Event.START_OBJECT && MessageLine.OBJECT_MEMBERS.contains(path)) {
             return members(parser, path);
         }
+        if (first == Event.START_ARRAY && path.equals(MessageLine.HEADER_LIST)) {
+            List<Object> entries = new ArrayList<>();
+            for (Event event = parser.next(); event != Event.END_ARRAY; event = parser.next()) {
+                JsonBody.requireBelowEntryLimit(path, entries.size());
+                entries.add(event == Event.START_OBJECT ? entry(parser, path) : compact(parser, event, path));
+            }
+            return entries;
+        }
         if (first == Event.VALUE_STRING) {
             return JsonBody.text(parser, path);
         }
         return first == Event.VALUE_NULL ? null : new MessageLine.Literal(compact(parser, first, path));
+    }
+
+    /** Refuses a large entry at once, because the limit on each object does not bound a list of objects. */
+    private static Map<String, Object> entry(JsonParser parser, String path) {
+        Map<String, Object> entry = members(parser, path);
+        if (entry.size() > ENTRY_MEMBERS_MAX) {
+            throw Field.invalid(path, "needs entries that have only a name, and a value or base64");
+        }
+        return entry;
     }
 
     /** Copies a value without white space. A {@code JsonGenerator} would change the spelling of numbers. */

@@ -98,8 +98,13 @@ public class FetchResource {
         if (found != offset) {
             throw BrokerException.of(
                     Reason.MESSAGE_NOT_FOUND,
-                    "the message at offset %d has expired or cannot be read; continue at offset %d"
-                            .formatted(offset, found),
+                    "the message at offset %d %s or cannot be read; continue at offset %d"
+                            .formatted(
+                                    offset,
+                                    fetched.topic().config().isCompacted()
+                                            ? "was removed by compaction"
+                                            : "has expired",
+                                    found),
                     Map.of("next", Long.toString(found)));
         }
         if (fetched.messages().isEmpty()) {

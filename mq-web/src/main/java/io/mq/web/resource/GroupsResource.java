@@ -102,7 +102,8 @@ public class GroupsResource {
                     session.watch().sample(),
                     sample -> GroupDetails.of(
                             before.settings().filter().isEmpty() ? before : session.describeGroup(group),
-                            sample.findGroup(group)));
+                            sample.findGroup(group),
+                            session.watch()::isCompacted));
         });
     }
 

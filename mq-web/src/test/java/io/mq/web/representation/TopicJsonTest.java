@@ -2,6 +2,7 @@ package io.mq.web.representation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicConfigs;
 import io.mq.core.message.TopicSetting;
@@ -26,11 +27,12 @@ class TopicJsonTest {
     @Test
     void settingsRoundTripThroughJson() {
         assertMeans(
-                new TopicSettings("7d", 1000L, 10, true, null, null, null, null, null),
+                new TopicSettings("7d", 1000L, 10, true, null, null, null, null, null, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(Duration.ofDays(7)), OptionalLong.of(1000), OptionalInt.of(10), Optional.of(true)));
         assertMeans(
-                new TopicSettings("forever", 0L, null, null, null, null, null, null, null),
+                new TopicSettings(
+                        "forever", 0L, null, null, null, null, null, null, null, null, null, null, null, null),
                 new TopicConfig(
                         Optional.of(TopicConfig.FOREVER),
                         OptionalLong.of(TopicConfig.UNLIMITED),
@@ -40,11 +42,15 @@ class TopicJsonTest {
 
     @Test
     void falseDiffersFromOmitted() {
-        assertMeans(new TopicSettings(null, null, null, false, null, null, null, null, null), validating(false));
         assertMeans(
-                new TopicSettings(null, null, null, null, null, false, true, null, null),
+                new TopicSettings(null, null, null, false, null, null, null, null, null, null, null, null, null, null),
+                validating(false));
+        assertMeans(
+                new TopicSettings(null, null, null, null, null, false, true, null, null, null, null, null, null, null),
                 TopicConfig.DEFAULTS.with(TopicSetting.KEEP_UNSETTLED, false).with(TopicSetting.DELETE_SETTLED, true));
-        assertMeans(new TopicSettings(null, null, null, null, null, null, null, null, null), TopicConfig.DEFAULTS);
+        assertMeans(
+                new TopicSettings(null, null, null, null, null, null, null, null, null, null, null, null, null, null),
+                TopicConfig.DEFAULTS);
     }
 
     @Test
@@ -54,9 +60,10 @@ class TopicJsonTest {
 
     @Test
     void zeroLocalRetentionDiffersFromOff() {
-        TopicConfig tiered = TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "0", null));
-        TopicConfig removal =
-                TopicSettings.read(new TopicSettings(null, null, null, null, null, null, null, "off", null));
+        TopicConfig tiered = TopicSettings.read(
+                new TopicSettings(null, null, null, null, null, null, null, "0", null, null, null, null, null, null));
+        TopicConfig removal = TopicSettings.read(
+                new TopicSettings(null, null, null, null, null, null, null, "off", null, null, null, null, null, null));
 
         assertThat(TopicSettings.read(TopicSettings.of(tiered)).localRetention())
                 .contains(Duration.ZERO);
@@ -70,7 +77,25 @@ class TopicJsonTest {
 
             assertThat(TopicSettings.read(TopicSettings.of(config)))
                     .as(setting.name())
-                    .isEqualTo(config);
+                    .isEqualTo(setting == TopicSetting.KAFKA_CONFIG ? TopicConfig.DEFAULTS : config);
         }
+    }
+
+    @Test
+    void kafkaSettingsAreShown() {
+        assertThat(TopicSettings.of(TopicConfigs.sample(TopicSetting.KAFKA_CONFIG))
+                        .kafkaConfig())
+                .containsEntry("preallocate", "true");
+    }
+
+    @Test
+    void zeroDiffersFromForeverInCompactionSettings() {
+        assertMeans(
+                new TopicSettings(
+                        null, null, null, null, null, null, null, null, null, "compact", "0s", null, "forever", null),
+                TopicConfig.DEFAULTS
+                        .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT)
+                        .with(TopicSetting.TOMBSTONE_RETENTION, Duration.ZERO)
+                        .with(TopicSetting.COMPACTION_LAG_MAX, TopicConfig.FOREVER));
     }
 }

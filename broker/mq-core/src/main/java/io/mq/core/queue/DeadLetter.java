@@ -47,17 +47,14 @@ final class DeadLetter {
         if (record.headers().stream().noneMatch(header -> header.name().startsWith(prefix))) {
             return record;
         }
-        return new Record(
-                record.key(),
-                record.payload(),
-                record.headers().stream()
-                        .map(header -> renamed(header, prefix, newPrefix))
-                        .toList());
+        return record.withHeaders(record.headers().stream()
+                .map(header -> renamed(header, prefix, newPrefix))
+                .toList());
     }
 
     private static Header renamed(Header header, String prefix, String newPrefix) {
         return header.name().startsWith(prefix)
-                ? new Header(newPrefix + header.name().substring(prefix.length()), header.value())
+                ? header.withName(newPrefix + header.name().substring(prefix.length()))
                 : header;
     }
 

@@ -168,9 +168,10 @@ public final class QueueOperations {
             Set<String> removedHeaders) {
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> edit(topic, group, message, record -> {
-                    List<Header> kept = record.without(header -> removedHeaders.contains(header.name()))
-                            .headers();
-                    Record edited = new Record(record.key(), payload.orElse(record.payload()), kept).with(headers);
+                    Record edited = payload.map(record::withPayload)
+                            .orElse(record)
+                            .without(header -> removedHeaders.contains(header.name()))
+                            .with(headers);
                     context.host().requirePublishable(topic, edited);
                     return edited;
                 }));

@@ -53,6 +53,15 @@ public final class WatchSession {
                 .ofTopics(List.of(session.describeTopic(name).topic()));
     }
 
+    /** Returns whether the topic exists, is visible to the caller and is compacted. */
+    public boolean isCompacted(String topic) {
+        return authorizer.sees(Kind.TOPIC, topic)
+                && broker.topics()
+                        .find(topic)
+                        .filter(found -> found.config().isCompacted())
+                        .isPresent();
+    }
+
     public Timeline.Series historyOfGroup(String name) {
         return broker.sampler().timeline().ofGroup(session.describeGroup(name).group());
     }

@@ -41,6 +41,10 @@ public final class BackupFile {
 
     private static final String MARK = "mqBackup";
     private static final int FORMAT = 1;
+
+    /** The same lines, for a compacted topic. Older versions must refuse it, because they would revive deleted keys. */
+    private static final int COMPACTED_FORMAT = 2;
+
     private static final int BUFFER_BYTES = 64 << 10;
 
     /**
@@ -67,7 +71,7 @@ public final class BackupFile {
                 try (OutputStream file = Files.newOutputStream(part);
                         OutputStream out =
                                 new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES)) {
-                    writeLine(out, head.with(MARK, FORMAT));
+                    writeLine(out, head.with(MARK, isCompacted(head) ? COMPACTED_FORMAT : FORMAT));
                     source.accept(message -> writeLine(out, lineOf(message)));
                 }
                 PrivateFiles.adopt(part);
@@ -80,6 +84,10 @@ public final class BackupFile {
         } catch (ExitException e) {
             throw e.withOutcome("nothing was saved");
         }
+    }
+
+    static boolean isCompacted(Json head) {
+        return head.object("config").text("cleanupPolicy").startsWith("compact");
     }
 
     private static Json lineOf(CliMessage message) {
@@ -106,7 +114,7 @@ public final class BackupFile {
             Json head = json(lines.next())
                     .filter(first -> first.has(MARK))
                     .orElseThrow(() -> ExitException.failed(path + " was not created by 'mq backup save'"));
-            if (head.number(MARK) != FORMAT) {
+            if (head.number(MARK) != FORMAT && head.number(MARK) != COMPACTED_FORMAT) {
                 throw ExitException.failed(
                         path + " was created by a newer version of mq; restore it with that version");
             }

@@ -49,7 +49,8 @@ public final class Backups {
             });
             file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
-        reportNotSaved("expired or no longer readable", messages.missing(), "message");
+        String gone = BackupFile.isCompacted(head) ? "removed by compaction" : "expired";
+        reportNotSaved(gone + " or no longer readable", messages.missing(), "message");
         reportNotSaved("not due yet", topic.number("scheduled"), "message");
         reportNotSaved("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
         return messages.saved();

@@ -193,6 +193,9 @@ public record GroupCommand(CliInvocation call) {
                                 "memberCount")
                         .lines(GroupHealth.stallLines(name, group))
                         .lines(group.texts("problems"))
+                        .lines(group.texts("compactedTopics").stream()
+                                .map(topic -> "Topic '" + topic + "' is compacted, so its lag is an upper bound.")
+                                .toList())
                         .fields(group.object("settings"))
                         .table(
                                 group.objects("topics"),

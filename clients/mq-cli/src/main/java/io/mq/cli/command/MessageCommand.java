@@ -1,6 +1,7 @@
 package io.mq.cli.command;
 
 import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.Content;
 import io.mq.cli.message.MissingNames;
 import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.PayloadDecoder;
@@ -9,7 +10,6 @@ import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Output;
-import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.Report;
 import io.mq.cli.shell.Shell;
@@ -127,11 +127,12 @@ public record MessageCommand(CliInvocation call) {
         if (call.isJson()) {
             out.json(decoder.toJson(message));
         } else if (call.shell().isOutputTerminal()) {
-            new Report(call.shell())
-                    .fields(message.toRow()
-                            .with("payload", null)
-                            .with("headers", message.content().headers()));
-            out.text("\n" + PlainText.preview(decoder.payloadOf(message), SHOWN_BYTES_MAX));
+            Content content = message.content();
+            boolean isMap = content.headers().size() == content.headerList().size();
+            Json fields = message.toRow().with("payload", null);
+            content.createTimeMillis().ifPresent(millis -> fields.with("createTime", Instant.ofEpochMilli(millis)));
+            new Report(call.shell()).fields(fields.with("headers", isMap ? content.headers() : content.shownHeaders()));
+            out.text("\n" + content.preview(decoder.payloadOf(message), SHOWN_BYTES_MAX));
         } else {
             out.raw(decoder.payloadOf(message));
         }
@@ -142,6 +143,7 @@ public record MessageCommand(CliInvocation call) {
                 .get(Route.of("topics", topic, "partitions", place.partition(), "messages")
                         .with("offset", place.offset())
                         .with("max", 1));
+        String gone = page.has("compacted") ? "was removed by compaction" : "has expired";
         return page.objects("messages").stream()
                 .filter(message -> message.number("offset") == place.offset())
                 .map(message -> CliMessage.of(topic, message.with("partition", place.partition())))
@@ -149,9 +151,7 @@ public record MessageCommand(CliInvocation call) {
                 .orElseThrow(() -> ExitException.failed("message %s %s"
                         .formatted(
                                 place,
-                                place.offset() < page.number("endOffset")
-                                        ? "has expired"
-                                        : "has not been published yet")));
+                                place.offset() < page.number("endOffset") ? gone : "has not been published yet")));
     }
 
     @Command(name = "cancel", description = "Cancel a scheduled message that is not due yet.")

@@ -2,6 +2,7 @@ package io.mq.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.HeaderLists;
 import io.mq.cli.command.OptionValues.Header;
 import io.mq.cli.input.InputFormat;
 import io.mq.cli.input.InputMessages;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -108,6 +110,12 @@ public final class PublishCommand implements Runnable {
             description = "Time to live: how long the message remains deliverable.")
     private Duration ttl;
 
+    @Option(
+            names = {"--tombstone", "-Z"},
+            description =
+                    "Publish empty payloads as tombstones, which delete their keys from a compacted topic. With --key, publish one tombstone.")
+    private boolean isTombstone;
+
     public PublishCommand(CliInvocation call) {
         this.call = call;
     }
@@ -118,8 +126,16 @@ public final class PublishCommand implements Runnable {
         OptionValues.require(
                 keySeparator == null || (key == null && !isJsonLines() && !keySeparator.isEmpty()),
                 "--key-separator must not be empty, and cannot be used with --key or with --json input");
+        OptionValues.require(
+                !isTombstone || key != null || keySeparator != null || isJsonLines(),
+                "--tombstone needs --key, --key-separator or --json input");
+        OptionValues.require(
+                !isTombstone || key == null || (text == null && file == null),
+                "--tombstone with --key takes no payload; omit TEXT and --file");
         try {
-            if (text == null) {
+            if (isTombstone && key != null) {
+                publishOne(format().parse(new byte[0]));
+            } else if (text == null) {
                 publishInput(format());
             } else {
                 publishOne(format().parse(text.getBytes(UTF_8)));
@@ -149,7 +165,9 @@ public final class PublishCommand implements Runnable {
         Content given = new Content(
                 Optional.ofNullable(key).map(Objects.requireNonNullElse(encoding, Encoding.UTF8)::decode),
                 new byte[0],
-                named);
+                HeaderLists.merge(List.of(), named),
+                OptionalLong.empty(),
+                isTombstone);
         return new InputFormat(
                 new InputMessage(given, Optional.ofNullable(partition)),
                 Optional.ofNullable(encoding),

@@ -146,7 +146,7 @@ public record ScheduledCommand(CliInvocation call) {
                                 content.key()
                                         .map(key -> PlainText.preview(key, 40))
                                         .orElse(null))
-                        .with("payload", PlainText.preview(content.payload(), 100));
+                        .with("payload", content.preview(content.payload(), 100));
     }
 
     @Command(

@@ -5,6 +5,7 @@ import io.mq.cli.message.Position;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,6 +82,31 @@ public record TopicCommand(CliInvocation call) {
                 description = "The only JMS destination that may use the topic, such as queue://orders; '' for any.")
         private String destination;
 
+        @Option(
+                names = "--cleanup-policy",
+                paramLabel = "POLICY",
+                description =
+                        "What removes old messages: delete (retention), compact (keep the latest message of each key) or compact_delete.")
+        private String cleanupPolicy;
+
+        @Option(
+                names = "--tombstone-retention",
+                paramLabel = "DURATION",
+                description = "How long compaction keeps a tombstone. Default: 1d.")
+        private String tombstoneRetention;
+
+        @Option(
+                names = "--compaction-lag-min",
+                paramLabel = "DURATION",
+                description = "How long a message is safe from compaction. Default: 0s.")
+        private String compactionLagMin;
+
+        @Option(
+                names = "--compaction-lag-max",
+                paramLabel = "DURATION",
+                description = "The age at which the active segment is closed for compaction. Default: 1d.")
+        private String compactionLagMax;
+
         Json toJson() {
             Json config = Json.of("retention", retention)
                     .with("retentionBytes", Size.orNull(retentionBytes))
@@ -90,6 +116,10 @@ public record TopicCommand(CliInvocation call) {
                     .with("keepUnsettled", keepsUnsettled)
                     .with("deleteSettled", deletesSettled)
                     .with("destination", destination)
+                    .with("cleanupPolicy", cleanupPolicy)
+                    .with("tombstoneRetention", tombstoneRetention)
+                    .with("compactionLagMin", compactionLagMin)
+                    .with("compactionLagMax", compactionLagMax)
                     .with("validateCompressed", validatesCompressed);
             return Json.of("partitions", partitions)
                     .with("config", config.names().isEmpty() ? null : config);
@@ -101,10 +131,11 @@ public record TopicCommand(CliInvocation call) {
             aliases = {"ls", "report"},
             description = "List topics with their sizes and rates.")
     void list(@Mixin ListOptions options) {
+        List<Json> topics = call.rest().list(options.route("topics"), "topics");
         options.show(
                 call,
                 "topics",
-                call.rest().list(options.route("topics"), "topics"),
+                topics,
                 "'mq topic create NAME' creates a topic.",
                 "name",
                 "partitions",
@@ -114,6 +145,10 @@ public record TopicCommand(CliInvocation call) {
                 "groups",
                 "lag",
                 "dead");
+        if (!call.isJson() && topics.stream().anyMatch(topic -> topic.has("compacted"))) {
+            call.shell().out().flush();
+            call.shell().printStatus("For a compacted topic, the message count and the lag are upper bounds.");
+        }
     }
 
     @Command(
@@ -135,6 +170,10 @@ public record TopicCommand(CliInvocation call) {
                                 "scheduled",
                                 "publishedPerSecond",
                                 "deliveredPerSecond")
+                        .lines(
+                                topic.object("config").text("cleanupPolicy").startsWith("compact")
+                                        ? List.of("The topic is compacted, so its message count is an upper bound.")
+                                        : List.of())
                         .fields(settingsOf(topic))
                         .table(topic.objects("partitions"), "partition", "startOffset", "endOffset", "bytes"));
     }
@@ -144,6 +183,9 @@ public record TopicCommand(CliInvocation call) {
         Json sources = topic.object("configSources");
         Json settings = sources.names().isEmpty() ? topic.object("config") : Json.empty();
         for (String name : sources.names()) {
+            if (name.equals("kafkaConfig") && !topic.object("config").has(name)) {
+                continue;
+            }
             settings = settings.with(
                     name, "%s (%s)".formatted(valueOf(topic.object("effectiveConfig"), name), sources.text(name)));
         }

@@ -2,18 +2,19 @@ package io.mq.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.HeaderLists;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Parses input lines into messages. An invalid line causes an {@link IllegalArgumentException}.
  *
- * @param given the key, headers and partition from command-line options, which override those in a line
+ * @param given the key, headers and partition from command-line options, which override those in a line. If it
+ *     is a tombstone, empty payloads become tombstones.
  * @param encoding the value of {@code --encoding}, if it was given
  * @param keySeparator the text that separates key and payload in a line
  */
@@ -47,19 +48,26 @@ public record InputFormat(
         throw new IllegalArgumentException("there is no '%s' between key and payload".formatted(keySeparator.get()));
     }
 
-    private InputMessage plain(Optional<byte[]> key, byte[] payload) {
+    private InputMessage plain(Optional<byte[]> key, byte[] text) {
+        byte[] payload = encodingOrUtf8().decode(text);
         return new InputMessage(
-                new Content(
-                        key, encodingOrUtf8().decode(payload), given.content().headers()),
+                new Content(key, payload, given.content().headerList(), OptionalLong.empty(), makesTombstone(payload)),
                 given.partition());
+    }
+
+    private boolean makesTombstone(byte[] payload) {
+        return given.content().isTombstone() && payload.length == 0;
     }
 
     InputMessage withOptions(InputMessage message) {
         Content own = message.content();
-        Map<String, String> headers = new LinkedHashMap<>(own.headers());
-        headers.putAll(given.content().headers());
         return new InputMessage(
-                new Content(given.content().key().or(own::key), own.payload(), headers),
+                new Content(
+                        given.content().key().or(own::key),
+                        own.payload(),
+                        HeaderLists.merge(own.headerList(), given.content().headers()),
+                        own.createTimeMillis(),
+                        own.isTombstone() || makesTombstone(own.payload())),
                 given.partition().or(message::partition));
     }
 }

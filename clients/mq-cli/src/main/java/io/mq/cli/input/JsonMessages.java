@@ -60,8 +60,7 @@ final class JsonMessages {
     private InputMessage read(Json json, boolean isUtf8) {
         try {
             if (KcatJson.matches(json)) {
-                return new InputMessage(
-                        KcatJson.read(json, isUtf8, format.encodingOrUtf8(), warnings), Optional.empty());
+                return new InputMessage(KcatJson.read(json, isUtf8, format.encodingOrUtf8()), Optional.empty());
             }
             if (!isUtf8) {
                 throw new IllegalArgumentException(

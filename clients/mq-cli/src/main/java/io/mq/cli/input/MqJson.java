@@ -4,9 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.mq.batch.HeaderLists;
 import io.mq.batch.MessageLine;
 import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
@@ -14,13 +17,14 @@ import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Spelling;
 import io.mq.cli.shell.Units;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reads a {@link MessageLine} with the CLI's defaults and advice. */
@@ -38,8 +42,10 @@ final class MqJson {
 
     /** @param given the value of {@code --encoding} */
     static InputMessage read(Json json, Optional<Encoding> given, Consumer<String> warnings) {
+        List<Header> flatHeaders = null;
         if (json.members().get("headers") instanceof JsonArray) {
-            json.with("headers", KcatJson.headers(json, UnaryOperator.identity(), warnings));
+            flatHeaders = KcatJson.headers(json, UTF_8);
+            json.with("headers", HeaderLists.textOf(flatHeaders));
         }
         MessageLine line = new MessageLine(membersOf(json, MessageLine.OBJECT_MEMBERS), given.map(Encoding::name));
         line.findUnknownMember().ifPresent(name -> {
@@ -56,14 +62,19 @@ final class MqJson {
             warnings.accept(loss);
         }
         String encoding = line.encoding().orElseGet(() -> unstatedEncoding(json, line.isFromRest(), warnings));
-        Map<String, String> headers = line.headers();
-        line.find("ttl").map(Units::parseDuration).ifPresent(ttl -> {
-            if (ttl.isZero()) {
+        Record record = line.record(encoding);
+        if (flatHeaders != null) {
+            record = record.withHeaders(flatHeaders);
+        }
+        Optional<Duration> ttl = line.find("ttl").map(Units::parseDuration);
+        if (ttl.isPresent()) {
+            if (ttl.get().isZero()) {
                 throw new IllegalArgumentException("ttl must be at least 1ms");
             }
-            headers.put(Record.TTL_HEADER, Long.toString(ttl.toMillis()));
-        });
-        return new InputMessage(new Content(line.key(encoding), line.payload(encoding), headers), line.partition());
+            record = record.with(List.of(
+                    new Header(Record.TTL_HEADER, Long.toString(ttl.get().toMillis()))));
+        }
+        return new InputMessage(Content.of(record), line.partition());
     }
 
     private static Map<String, Object> membersOf(Json json, Set<String> objects) {
@@ -71,6 +82,16 @@ final class MqJson {
         json.members().asMap().forEach((name, value) -> {
             if (value.isJsonObject() && objects.contains(name)) {
                 members.put(name, membersOf(json.object(name), Set.of()));
+            } else if (value instanceof JsonArray entries
+                    && !objects.isEmpty()
+                    && name.equals(MessageLine.HEADER_LIST)) {
+                members.put(
+                        name,
+                        entries.asList().stream()
+                                .map(entry -> entry instanceof JsonObject object
+                                        ? membersOf(new Json(object), Set.of())
+                                        : entry)
+                                .toList());
             } else if (value instanceof JsonPrimitive text && text.isString()) {
                 members.put(name, text.getAsString());
             } else {

@@ -4,11 +4,9 @@ import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
 import io.mq.client.ConsumedMessage;
 import io.mq.client.LeasedMessage;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A message received over REST, from a consumer or from a queue worker.
@@ -30,15 +28,23 @@ public record CliMessage(
     }
 
     static CliMessage of(ConsumedMessage message) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        message.headers().forEach(header -> headers.put(header.name(), header.value()));
-        Content content = new Content(message.key().map(CliMessage::bytes), message.payloadBytes(), headers);
+        Content content = new Content(
+                message.key().map(Content::bytes),
+                message.payloadBytes(),
+                message.headers(),
+                millis(message.createTime()),
+                message.isTombstone());
         return new CliMessage(
                 message.topic(), message.partition(), message.offset(), message.timestamp(), content, Optional.empty());
     }
 
     static CliMessage of(LeasedMessage message) {
-        Content content = new Content(message.key().map(CliMessage::bytes), message.payloadBytes(), message.headers());
+        Content content = new Content(
+                message.key().map(Content::bytes),
+                message.payloadBytes(),
+                message.headerList(),
+                millis(message.createTime()),
+                message.isTombstone());
         return new CliMessage(
                 message.topic(),
                 message.partition(),
@@ -48,10 +54,8 @@ public record CliMessage(
                 Optional.of(message.attempt()));
     }
 
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
-        return bytes;
+    private static OptionalLong millis(Optional<Instant> time) {
+        return time.isPresent() ? OptionalLong.of(time.get().toEpochMilli()) : OptionalLong.empty();
     }
 
     public PartitionAndOffset place() {
@@ -76,7 +80,7 @@ public record CliMessage(
         return origin().with(
                         "key",
                         content.key().map(key -> PlainText.preview(key, 40)).orElse(null))
-                .with("payload", PlainText.preview(payload, 100));
+                .with("payload", content.preview(payload, 100));
     }
 
     private Json origin() {

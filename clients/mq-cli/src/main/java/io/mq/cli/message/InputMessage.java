@@ -1,9 +1,7 @@
 package io.mq.cli.message;
 
-import io.mq.batch.Record;
 import io.mq.cli.shell.Json;
 import io.mq.client.Message;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -19,12 +17,7 @@ public record InputMessage(Content content, Optional<Integer> partition) {
     }
 
     Message toMessage() {
-        Message message = Message.of(new Record(
-                content.key().map(ByteBuffer::wrap),
-                ByteBuffer.wrap(content.payload()),
-                content.headers().entrySet().stream()
-                        .map(header -> new Record.Header(header.getKey(), header.getValue()))
-                        .toList()));
+        Message message = Message.of(content.toRecord());
         return partition.isPresent() ? message.toPartition(partition.get()) : message;
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Prints messages to standard output: as raw bytes to a file or pipe, and as escaped text to a terminal. */
 public final class PrintSink implements Sink {
@@ -54,12 +53,11 @@ public final class PrintSink implements Sink {
     private static Function<CliMessage, byte[]> field(String placeholder, PayloadDecoder decoder) {
         return switch (placeholder) {
             case "%s" -> decoder::payloadOf;
-            case "%S" -> message -> bytes(message.content().payload().length);
+            case "%S" ->
+                message -> bytes(
+                        message.content().isTombstone() ? -1 : message.content().payload().length);
             case "%k" -> message -> message.content().key().orElse(new byte[0]);
-            case "%h" ->
-                message -> bytes(message.content().headers().entrySet().stream()
-                        .map(header -> header.getKey() + "=" + header.getValue())
-                        .collect(Collectors.joining(",")));
+            case "%h" -> message -> bytes(String.join(",", message.content().shownHeaders()));
             case "%t" -> message -> bytes(message.topic());
             case "%p" -> message -> bytes(message.partition());
             case "%o" -> message -> bytes(message.offset());

@@ -111,6 +111,7 @@ public final class ProgramSink implements Sink {
         variables.put("MQ_OFFSET", Long.toString(message.offset()));
         variables.put("MQ_TIMESTAMP", message.timestamp().toString());
         variables.put("MQ_ATTEMPT", message.attempt().orElse(1).toString());
+        variables.put("MQ_TOMBSTONE", Boolean.toString(message.content().isTombstone()));
         message.content().key().flatMap(PlainText::decode).ifPresent(key -> variables.put("MQ_KEY", key));
         message.content()
                 .headers()

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
+import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.StopRequest;
 import java.io.ByteArrayInputStream;
@@ -44,7 +45,7 @@ class InputMessagesTest {
         open(new ByteArrayInputStream(input.getBytes(ISO_8859_1))).forEach((message, place) -> {
             Content content = message.content();
             messages.add(content.key().map(key -> PlainText.preview(key, 99)).orElse("-") + " "
-                    + PlainText.preview(content.payload(), 99) + " " + content.headers());
+                    + content.preview(content.payload(), 99) + " {" + String.join(", ", content.shownHeaders()) + "}");
         });
         return messages;
     }
@@ -71,11 +72,13 @@ class InputMessagesTest {
             {REST,'payload':'am9i'} | - job {} | read as base64
             {REST,'payload':'am9i','encoding':'UTF8'} | - am9i {} |
             {'messages':[{REST,'payload':'am9i','encoding':'base64'}],'nextPageToken':'x'} | - job {} | one page
-            {KCAT,'headers':['a','Ã©','b',null],'key':'ÿ','payload':'ÿÃ©'} | \\xff \\xffé {a=é, b=} |
-            {KCAT,'headers':['a','1','a','2'],'key':null,'payload':'Ã©'} | - é {a=2} | repeated header
-            {KCAT,'headers':['a','ÿ'],'payload':'x'} | - x {a=/w==} | binary header
-            {KCAT,'key':'k','payload':null} | k  {} | tombstone
+            {KCAT,'headers':['a','Ã©','b',null],'key':'ÿ','payload':'ÿÃ©'} | \\xff \\xffé {a=é, b} |
+            {KCAT,'headers':['a','1','a','2'],'key':null,'payload':'Ã©'} | - é {a=1, a=2} |
+            {KCAT,'headers':['a','ÿ'],'payload':'x'} | - x {a=/w==} |
+            {KCAT,'key':'k','payload':null} | k (tombstone) {} |
             {'headers':['a','1'],'payload':'x'} | - x {a=1} |
+            {'key':'k','payload':null} | k  {} |
+            {'headerList':[{'name':'a','value':'1'},{'name':'b'},{'name':'a','value':'2'}],'headers':{'a':'3'},'key':'k'} | k  {b, a=3} |
             [{RABBIT,'properties':[],'payload':'am9i','payload_encoding':'base64'}] | - job {amqp.routing_key=q} |
             [{RABBIT,'properties':{'priority':2,'headers':{'n':[1]}},'payload':'job','payload_encoding':'string'}] | - job {amqp.routing_key=q, amqp.priority=2, n=[1]} |
             {EVENT,'subject':null,'data':{'a': 1.50, 'b': null}} | - {'a':1.50,'b':null} {CE_, content-type=application/json} |
@@ -98,6 +101,12 @@ class InputMessagesTest {
             {'error':{'detail':'no leader'}} | the export failed here (no leader)
             {'payload':'é'} | not UTF-8
             {'payload':'\\ud800'} | unpaired surrogate
+            {'tombstone':true,'payload':'x'} | mutually exclusive
+            {'tombstone':1,'payload':''} | true or false
+            {'createTimeMillis':-1,'payload':''} | non-negative
+            {'headerList':['a']} | is not a list such as
+            {'headerList':[{'name':'a','valeu':'1'}]} | is not a list such as
+            {'headerList':[{'name':'a','base64':'!'}]} | invalid base64
             {'messages':['x']} | unknown message field
             {KCAT,'headers':['a'],'payload':''} | must alternate
             {KCAT,'payload':null,'payload_error':'x'} | without -s
@@ -114,6 +123,23 @@ class InputMessagesTest {
             """)
     void incompleteOrMalformedInputIsRefusedWithItsCause(String input, String cause) {
         assertThatThrownBy(() -> read(expand(input))).hasMessageContainingAll("line 1", cause);
+    }
+
+    @Test
+    void exportAndKcatKeepTombstonesCreateTimesAndAllHeaders() throws IOException {
+        String exported =
+                expand("{'key':'k','payload':'','headers':{'twice':'2'},'headerList':[{'name':'twice','value':'1'},"
+                        + "{'name':'binary','base64':'AP8='},{'name':'twice','value':'2'},{'name':'null'}],"
+                        + "'createTimeMillis':1700000000123,'tombstone':true}");
+        String kcat = expand("{'tstype':'create','ts':1700000000123,'key':'k','payload':null,"
+                + "'headers':['twice','1','binary','\\u0000ÿ','twice','2','null',null]}");
+        List<String> imported = new ArrayList<>();
+
+        open(new ByteArrayInputStream((exported + kcat).getBytes(ISO_8859_1)))
+                .forEach((message, place) ->
+                        imported.add(message.content().addTo(Json.empty()).toString()));
+
+        assertThat(imported).containsExactly(exported, exported);
     }
 
     @Test

@@ -150,7 +150,7 @@ final class PendingBatch {
         int ownHeaders = record.headers().size() - traced.traceHeaders();
         PendingBatch original = new PendingBatch(pool.take(), createdNanos);
         original.add(
-                new Record(record.key(), record.payload(), record.headers().subList(0, ownHeaders)),
+                record.withHeaders(record.headers().subList(0, ownHeaders)),
                 new TracedCallback(traced.callback(), traced.span(), 0),
                 budgetBytes);
         original.completionTasks = completionTasks;

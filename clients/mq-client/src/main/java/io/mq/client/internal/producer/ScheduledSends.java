@@ -1,6 +1,6 @@
 package io.mq.client.internal.producer;
 
-import com.google.protobuf.ByteString;
+import io.mq.batch.HeaderLists;
 import io.mq.batch.Record;
 import io.mq.client.ProducerConfig;
 import io.mq.client.Scheduled;
@@ -11,6 +11,7 @@ import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.ProtoEnums;
 import io.mq.client.internal.support.Reasons;
+import io.mq.client.internal.support.RecordProtos;
 import io.mq.client.internal.tracing.SendSpan;
 import io.mq.proto.CancelScheduledRequest;
 import io.mq.proto.PublishRequest;
@@ -47,10 +48,16 @@ public final class ScheduledSends {
      * @param request a builder in which the delay or the due time is already set
      */
     public PublishRequest request(Record record, OptionalInt partition, PublishRequest.Builder request) {
+        io.mq.proto.Record content = RecordProtos.toProto(record);
         request.setTopic(config.topic())
-                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
-        record.key().ifPresent(key -> request.setKey(ByteString.copyFrom(key.duplicate())));
-        record.headers().forEach(header -> request.putHeaders(header.name(), header.value()));
+                .setPayload(content.getPayload())
+                .setNullPayload(content.getNullPayload())
+                .putAllHeaders(content.getHeadersMap())
+                .addAllHeaderList(content.getHeaderListList());
+        if (content.hasKey()) {
+            request.setKey(content.getKey());
+        }
+        record.createTimeMillis().ifPresent(request::setCreateTime);
         partition.ifPresent(request::setPartition);
         config.durability().ifPresent(durability -> request.setDurabilityValue(ProtoEnums.number(durability)));
         return request.build();
@@ -74,7 +81,7 @@ public final class ScheduledSends {
     public CompletableFuture<Scheduled> sendTraced(
             PublishRequest request, Record record, SendSpan span, Runnable onResponse) {
         PublishRequest.Builder traced = request.toBuilder();
-        span.addContextTo(record).headers().forEach(header -> traced.putHeaders(header.name(), header.value()));
+        traced.putAllHeaders(HeaderLists.textOf(span.addContextTo(record).headers()));
         boolean hasGrown = traced.getHeadersCount() > request.getHeadersCount();
         CompletableFuture<PublishResponse> attempts = publishOnLoop(traced.build())
                 .exceptionallyCompose(failure -> {

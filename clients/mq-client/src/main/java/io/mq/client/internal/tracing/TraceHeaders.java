@@ -52,7 +52,7 @@ final class TraceHeaders {
         return read(name -> {
             String value = null;
             for (Header header : message.headers()) {
-                if (header.name().equals(name)) {
+                if (header.isText() && header.name().equals(name)) {
                     value = header.value();
                 }
             }
@@ -75,6 +75,6 @@ final class TraceHeaders {
                 target.add(new Header(name, value));
             }
         });
-        return new Record(record.key(), record.payload(), headers);
+        return record.withHeaders(headers);
     }
 }

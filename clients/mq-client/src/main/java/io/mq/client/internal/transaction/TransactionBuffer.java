@@ -5,6 +5,7 @@ import io.grpc.Status.Code;
 import io.mq.batch.Record;
 import io.mq.client.MqException;
 import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.RecordProtos;
 import io.mq.client.internal.tracing.SendSpan;
 import io.mq.client.internal.worker.Lease;
 import io.mq.client.internal.worker.TransactedAcks;
@@ -55,10 +56,10 @@ final class TransactionBuffer {
         require(messageCount < MESSAGES_MAX, "messages", MESSAGES_MAX);
         require(!isNew || publishes.size() < ENTRIES_MAX, "combinations of topic, partition and due time", ENTRIES_MAX);
         int overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
-        io.mq.proto.Record message = toProto(span == null ? record : span.addContextTo(record));
+        io.mq.proto.Record message = RecordProtos.toProto(span == null ? record : span.addContextTo(record));
         if (span != null && bytes + overhead + message.getSerializedSize() > bytesMax) {
             span.contextDropped();
-            message = toProto(record);
+            message = RecordProtos.toProto(record);
         }
         reserve((long) overhead + message.getSerializedSize());
         publishes.computeIfAbsent(destination, key -> entry.toBuilder()).addMessages(message);
@@ -66,14 +67,6 @@ final class TransactionBuffer {
         if (span != null) {
             spans.add(span);
         }
-    }
-
-    private static io.mq.proto.Record toProto(Record record) {
-        var proto = io.mq.proto.Record.newBuilder()
-                .setPayload(ByteString.copyFrom(record.payload().duplicate()));
-        record.key().ifPresent(key -> proto.setKey(ByteString.copyFrom(key.duplicate())));
-        record.headers().forEach(header -> proto.putHeaders(header.name(), header.value()));
-        return proto.build();
     }
 
     void ack(Lease lease) {

@@ -15,7 +15,7 @@ final class BodyDecoder {
 
     private static final Pattern TEXTUAL = Pattern.compile("text/.*|application/(.*\\+)?(json|xml)");
     private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset=\"?([^\\s\";]+)");
-    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+    static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
     private BodyDecoder() {}
 

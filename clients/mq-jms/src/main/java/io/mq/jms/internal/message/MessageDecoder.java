@@ -46,16 +46,31 @@ public final class MessageDecoder {
     private MqMessage decode(MessageContent content, Instant appendedAt, int deliveryCount, Destination destination) {
         Map<String, String> headers = content.headers();
         String bodyType = headers.getOrDefault(Wire.BODY_TYPE, headers.getOrDefault(Wire.CONTENT_TYPE, Wire.BYTES));
-        MqMessage message = BodyDecoder.decode(bodyType, content.payloadBytes(), allowList);
+        MqMessage message = content.isTombstone()
+                ? new MqMessage()
+                : BodyDecoder.decode(bodyType, content.payloadBytes(), allowList);
         readFields(message, content, appendedAt);
         readProperties(message, headers);
-        content.key()
-                .ifPresent(key ->
-                        message.properties.put(Wire.GROUP_ID, UTF_8.decode(key).toString()));
+        readRecordFields(message, content);
         message.setJMSDestination(destination);
         message.setDeliveryCount(deliveryCount);
         message.makeReadOnly();
         return message;
+    }
+
+    private static void readRecordFields(MqMessage message, MessageContent content) {
+        content.key().ifPresent(key -> {
+            String group = UTF_8.decode(key.duplicate()).toString();
+            message.properties.put(Wire.GROUP_ID, group);
+            message.receivedKey = group.indexOf(BodyDecoder.REPLACEMENT_CHARACTER) < 0 ? null : key;
+        });
+        content.createTime().ifPresent(time -> message.properties.put(Wire.CREATE_TIME, time.toEpochMilli()));
+        if (content.isTombstone()) {
+            message.properties.put(Wire.TOMBSTONE, true);
+        }
+        if (content.hasHeadersBeyondMap()) {
+            message.receivedHeaders = content.headerList();
+        }
     }
 
     private void readFields(MqMessage message, MessageContent content, Instant appendedAt) {
@@ -82,7 +97,7 @@ public final class MessageDecoder {
             boolean onlyNamesBodyType = name.equals(Wire.CONTENT_TYPE)
                     && value.equals(message.contentType())
                     && !headers.containsKey(Wire.BODY_TYPE);
-            if (!onlyNamesBodyType && !name.isEmpty() && !Wire.isReserved(name)) {
+            if (!onlyNamesBodyType && !name.isEmpty() && !Wire.isReserved(name) && !name.equals(Wire.TOMBSTONE)) {
                 message.properties.put(name, value);
             }
         });

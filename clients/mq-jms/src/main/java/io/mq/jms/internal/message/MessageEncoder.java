@@ -2,6 +2,7 @@ package io.mq.jms.internal.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.HeaderLists;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.jms.MqDestination;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /** Converts a JMS message of any provider to a message to publish. */
@@ -36,8 +39,32 @@ public final class MessageEncoder {
         addProperties(headers, properties);
         Optional<ByteBuffer> key = Optional.ofNullable(properties.get(Wire.GROUP_ID))
                 .or(() -> Optional.ofNullable(properties.get(ForeignProperties.GROUP_ID)))
-                .map(group -> ByteBuffer.wrap(group.toString().getBytes(UTF_8)));
-        return new Record(key, ByteBuffer.wrap(content.payload()), headers);
+                .map(group -> keyOf(group.toString(), content.receivedKey));
+        return new Record(
+                key,
+                ByteBuffer.wrap(content.payload()),
+                content.receivedHeaders.isEmpty() ? headers : withReceivedHeaders(content, headers),
+                properties.get(Wire.CREATE_TIME) instanceof Long millis && millis >= 0
+                        ? OptionalLong.of(millis)
+                        : OptionalLong.empty(),
+                // A framework may have copied the property to another message, which must not lose its body.
+                Conversions.asBoolean(properties.getOrDefault(Wire.TOMBSTONE, false))
+                        && Set.of(Wire.NO_BODY, Wire.NULL_TEXT).contains(content.contentType()));
+    }
+
+    private static ByteBuffer keyOf(String group, ByteBuffer received) {
+        return received != null && UTF_8.decode(received.duplicate()).toString().equals(group)
+                ? received.duplicate()
+                : ByteBuffer.wrap(group.getBytes(UTF_8));
+    }
+
+    /** Restores the order, the repetitions and the binary and null values of a received message's headers. */
+    private static List<Header> withReceivedHeaders(MqMessage message, List<Header> headers) {
+        Map<String, String> texts = HeaderLists.textOf(headers);
+        List<Header> kept = message.receivedHeaders.stream()
+                .filter(header -> header.isText() ? texts.containsKey(header.name()) : !Wire.isReserved(header.name()))
+                .toList();
+        return HeaderLists.merge(kept, texts);
     }
 
     private static void addFields(List<Header> headers, Message message, String correlationId) throws JMSException {
@@ -63,7 +90,7 @@ public final class MessageEncoder {
         StringJoiner types = new StringJoiner(",");
         for (Map.Entry<String, Object> property : properties.entrySet()) {
             String name = property.getKey();
-            if (name.equals(Wire.GROUP_ID) || name.equals(Wire.DELIVERY_COUNT)) {
+            if (Wire.isDerived(name)) {
                 continue;
             }
             ValueType type = ValueType.of(property.getValue());

@@ -1,13 +1,16 @@
 package io.mq.jms.internal.message;
 
+import io.mq.batch.Record.Header;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageNotReadableException;
 import jakarta.jms.MessageNotWriteableException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,6 +21,12 @@ public class MqMessage extends HeaderFields {
 
     /** The codec accesses this map directly, without the checks that apply to applications. */
     final Map<String, Object> properties = new LinkedHashMap<>();
+
+    /** All received headers if one is binary, null or repeated, which properties cannot be. Sent on with the message. */
+    List<Header> receivedHeaders = List.of();
+
+    /** The received key if it is not UTF-8, so that {@code JMSXGroupID} cannot restore it; otherwise null. */
+    ByteBuffer receivedKey;
 
     private boolean propertiesReadOnly;
     private boolean bodyReadOnly;
@@ -120,6 +129,8 @@ public class MqMessage extends HeaderFields {
     @Override
     public void clearProperties() {
         properties.clear();
+        receivedHeaders = List.of();
+        receivedKey = null;
         propertiesReadOnly = false;
     }
 

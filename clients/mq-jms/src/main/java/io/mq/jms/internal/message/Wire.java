@@ -22,6 +22,11 @@ final class Wire {
 
     static final String GROUP_ID = "JMSXGroupID";
     static final String DELIVERY_COUNT = "JMSXDeliveryCount";
+    /** Properties that stand for fields of the record. They are not stored as headers. */
+    static final String TOMBSTONE = "JMS_mq_tombstone";
+
+    static final String CREATE_TIME = "JMS_mq_createTime";
+
     static final String NON_PERSISTENT = "NON_PERSISTENT";
 
     static final String TEXT = "text/plain; charset=utf-8";
@@ -36,6 +41,14 @@ final class Wire {
             Set.of(MESSAGE_ID, TIMESTAMP, CORRELATION_ID, TYPE, REPLY_TO, DELIVERY_MODE, DELIVERY_TIME);
 
     private Wire() {}
+
+    /** Returns whether a property is derived from the record or its delivery, and so is not stored as a header. */
+    static boolean isDerived(String name) {
+        return name.equals(GROUP_ID)
+                || name.equals(DELIVERY_COUNT)
+                || name.equals(TOMBSTONE)
+                || name.equals(CREATE_TIME);
+    }
 
     /** Returns whether a header belongs to the provider, and so cannot be a property. */
     static boolean isReserved(String name) {

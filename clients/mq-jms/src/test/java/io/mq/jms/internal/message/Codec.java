@@ -1,8 +1,10 @@
 package io.mq.jms.internal.message;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.mq.batch.Record;
 import io.mq.client.LeasedMessage;
+import io.mq.client.internal.support.RecordProtos;
 import io.mq.jms.MqQueue;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -18,11 +20,18 @@ final class Codec {
     }
 
     static MqMessage roundTrip(Message message, String allowedClasses) throws JMSException {
-        Record record = MessageEncoder.toRecord(message);
-        var proto = io.mq.proto.Message.newBuilder().setPayload(ByteString.copyFrom(record.payload()));
-        record.key().ifPresent(key -> proto.setKey(ByteString.copyFrom(key)));
-        record.headers().forEach(header -> proto.putHeaders(header.name(), header.value()));
-        return decode(proto, allowedClasses);
+        return received(MessageEncoder.toRecord(message), allowedClasses);
+    }
+
+    static MqMessage received(Record record, String allowedClasses) {
+        try {
+            return decode(
+                    io.mq.proto.Message.newBuilder()
+                            .mergeFrom(RecordProtos.toProto(record).toByteString()),
+                    allowedClasses);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 
     static MqMessage published(byte[] payload, Map<String, String> headers) {

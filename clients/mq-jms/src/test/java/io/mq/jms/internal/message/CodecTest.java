@@ -4,21 +4,25 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.ExtendedRecords;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.jms.MqQueue;
 import io.mq.jms.MqTopic;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TemporaryQueue;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,5 +210,33 @@ class CodecTest {
                         .isEqualTo(received.isBodyAssignableTo(Object.class));
             }
         }
+    }
+
+    @Test
+    void kafkaTombstoneIsReceivedAndForwardedWhole() throws JMSException {
+        Record original = ExtendedRecords.tombstone("").withKey(Optional.of(ByteBuffer.wrap(new byte[] {0, -1})));
+
+        MqMessage received = Codec.received(original, null);
+
+        assertThat(received.getBody(Object.class)).isNull();
+        assertThat(received.getBooleanProperty("JMS_mq_tombstone")).isTrue();
+        assertThat(received.getLongProperty("JMS_mq_createTime")).isEqualTo(1_700_000_000_123L);
+        assertThat(received.getStringProperty("twice")).isEqualTo("2");
+        assertThat(received.propertyExists("binary")).isFalse();
+        assertThat(MessageEncoder.toRecord(received)
+                        .without(header ->
+                                Wire.isReserved(header.name()) || header.name().equals(Wire.CONTENT_TYPE)))
+                .isEqualTo(original);
+
+        received.clearProperties();
+        assertThat(MessageEncoder.toRecord(received).hasExtendedFields()).isFalse();
+    }
+
+    @Test
+    void tombstonePropertyNeverDropsABody() throws JMSException {
+        MqTextMessage reply = new MqTextMessage("done");
+        reply.setBooleanProperty("JMS_mq_tombstone", true);
+
+        assertThat(Codec.roundTrip(reply).getBody(String.class)).isEqualTo("done");
     }
 }
