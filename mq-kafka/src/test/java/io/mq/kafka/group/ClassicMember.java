@@ -58,7 +58,7 @@ final class ClassicMember {
                         .setMetadata(Utils.toArray(
                                 ConsumerProtocol.serializeSubscription(new Subscription(List.of(topic))))));
         JoinGroupResponseData response = client.call(request, 5);
-        id = response.memberId();
+        id = response.memberId().isEmpty() ? id : response.memberId();
         generation = response.generationId();
         return Errors.forCode(response.errorCode());
     }

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.ConfigureGroupCommand;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Changes the settings of consumer groups. If two changes race, the second is applied to the result of the first.
@@ -105,6 +107,10 @@ public final class GroupConfigurer {
             }
             if (after.isQueue()) {
                 topics.forEach(GroupConfigurer::requireDeadLetterName);
+                List<Topic> converted =
+                        before.isQueue() ? List.of() : shards.state().topicsOf(group);
+                Stream.concat(topics.stream(), converted.stream())
+                        .forEach(topic -> CompactionConflicts.requireQueueable(shards, topic));
             }
             return after;
         });

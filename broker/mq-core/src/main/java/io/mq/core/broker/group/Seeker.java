@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.SeekCommand;
@@ -57,6 +58,9 @@ final class Seeker {
     }
 
     private CompletableFuture<List<Sought>> seek(SeekRequest request, Topic topic) {
+        if (state.settings(request.group()).isQueue()) {
+            CompactionConflicts.requireQueueable(shards, topic);
+        }
         List<PartitionId> partitions = partitions(topic, request.partition());
         requireSinglePartitionForOffset(request, partitions.size());
         return shards.caughtUp()

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups as Kafka's Java consumer and admin client use them. */
-class ConsumerGroupsTest {
+class JavaConsumerTest {
 
     @RegisterExtension
     static final TestKafka KAFKA = TestKafka.with();

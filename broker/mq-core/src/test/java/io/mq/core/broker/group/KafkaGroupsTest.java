@@ -1,0 +1,169 @@
+package io.mq.core.broker.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.delivery.KafkaMembers;
+import io.mq.core.delivery.MemberDescription.Origin;
+import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.Share;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.group.GroupOffset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KafkaGroupsTest {
+
+    private static final Duration SESSION = Duration.ofSeconds(10);
+
+    private BrokerFixture fixture;
+    private KafkaGroups groups;
+    private CoordinatorEpoch epoch;
+    private PartitionId partition;
+
+    @BeforeEach
+    void startBroker(@TempDir Path temporary) {
+        fixture = new BrokerFixture(temporary.resolve("data"));
+        groups = fixture.start().groups().kafka();
+        fixture.create("t", 1);
+        partition = groups.requireTopic("t").partition(0);
+        epoch = groups.elect(0).join();
+    }
+
+    @AfterEach
+    void stopBroker() throws IOException {
+        fixture.close();
+    }
+
+    private Throwable set(CoordinatorEpoch coordinator, long offset, boolean mayRewind) {
+        return groups.setOffsets(coordinator, "g", List.of(new Offset(partition, offset, "")), mayRewind)
+                .join()
+                .get(partition);
+    }
+
+    private Optional<Long> committed() {
+        return groups.offset("g", partition).map(GroupOffset::offset);
+    }
+
+    private static MembershipRecord record(String key, long position, int bytes) {
+        return new MembershipRecord(key, position, ByteBuffer.allocate(bytes));
+    }
+
+    private void admit(String id, String instanceId) {
+        KafkaMembers.Identity identity =
+                new KafkaMembers.Identity(instanceId, "host", new Origin("", "", ""), Instant.EPOCH);
+        groups.admit("g", id, identity, 100, SESSION);
+    }
+
+    private long charged() {
+        return fixture.broker().memory().account(Share.CONNECTIONS).used();
+    }
+
+    @Test
+    void deposedCoordinatorChangesNothingEvenAfterARestart() throws IOException {
+        assertThat(set(groups.elect(0).join(), 9, true)).isNull();
+        groups = fixture.restart().groups().kafka();
+
+        assertThat(groups.isCurrent(epoch)).isFalse();
+        assertThat(Failures.hasReason(set(epoch, 3, true), Reason.COMMIT_FENCED))
+                .isTrue();
+        assertThatThrownBy(groups.write(epoch, List.of(record("a", 0, 1)))::join)
+                .hasMessageContaining("coordinator");
+        assertThat(committed()).contains(9L);
+        assertThat(groups.records(0)).isEmpty();
+    }
+
+    @Test
+    void latestRecordOfEachKeySurvivesARestartInOrder() throws IOException {
+        groups.write(epoch, List.of(record("a", 0, 1), record("b", 1, 1), record("c", 2, 1)))
+                .join();
+        groups.write(epoch, List.of(record("a", 3, 2), record("b", 4, 0))).join();
+
+        assertThat(fixture.restart().groups().kafka().records(0)).containsExactly(record("c", 2, 1), record("a", 3, 2));
+    }
+
+    @Test
+    void offsetMovesBackwardOrIsDeletedOnlyWithPermission() {
+        set(epoch, 9, false);
+        assertThat(Failures.hasReason(set(epoch, 8, false), Reason.PERMISSION_DENIED))
+                .isTrue();
+        assertThat(committed()).contains(9L);
+
+        assertThat(set(epoch, -1, true)).isNull();
+        assertThat(fixture.broker().groups().names()).isEmpty();
+    }
+
+    @Test
+    void offsetBeyondTheEndCannotMakeUnreadMessagesCountAsSettled() {
+        fixture.broker()
+                .topics()
+                .alter("t", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+                .join();
+        assertThat(set(epoch, 1, true)).hasMessageContaining("at most its end offset");
+        assertThat(committed()).isEmpty();
+    }
+
+    @Test
+    void groupHasEitherKafkaMembersOrMqsOwn() {
+        admit("m", "");
+        assertThatThrownBy(() -> fixture.join("g", "c", "t", new RecordingSubscriber(1)))
+                .hasMessageContaining("Kafka clients");
+        assertThatThrownBy(fixture.broker().groups().configurer().requireQueue("g")::join)
+                .hasMessageContaining("log group");
+
+        groups.members().leave("g", "m", "");
+        fixture.join("g", "c", "t", new RecordingSubscriber(1));
+        await().until(() -> groups.hasOwnMembers("g"));
+        assertThatThrownBy(() -> admit("m", "")).hasMessageContaining("not Kafka clients");
+        assertThat(groups.members().hasMembers("g")).isFalse();
+    }
+
+    @Test
+    void silentMemberExpiresAndReturnsItsMemory() {
+        long before = charged();
+        admit("joining", "");
+        fixture.passNanoTime(SESSION.multipliedBy(2));
+        groups.members().expire();
+        groups.members().answered("g", "joining", "m");
+        groups.members().assign("g", "m", Map.of("t", List.of(0)));
+        assertThat(fixture.broker().groups().describe("g").partitions().get(0).owner())
+                .contains("m");
+
+        fixture.passNanoTime(SESSION.plusSeconds(1));
+        groups.members().expire();
+        assertThat(groups.members().hasMembers("g")).isFalse();
+        assertThat(charged()).as("the coordinator still has the empty group").isGreaterThan(before);
+        fixture.passNanoTime(KafkaMembers.EMPTY_GROUP_LIFETIME.plusSeconds(1));
+        groups.members().expire();
+        assertThat(charged()).isEqualTo(before);
+    }
+
+    @Test
+    void staticMemberReplacesItsPredecessor() {
+        for (String id : List.of("old", "new")) {
+            admit(id, "instance");
+            groups.members().answered("g", id, id);
+        }
+        assertThat(fixture.broker().groups().describe("g").memberCount()).isEqualTo(1);
+        assertThat(groups.members().renew("g", "old")).isFalse();
+    }
+}

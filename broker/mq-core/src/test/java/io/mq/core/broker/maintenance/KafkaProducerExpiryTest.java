@@ -1,0 +1,66 @@
+package io.mq.core.broker.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KafkaProducerExpiryTest {
+
+    private static RecordBatch batch(long producerId, int epoch) {
+        RecordBatch batch = RecordBatch.of(List.of(Records.record("x")));
+        batch.stampProducer(producerId, epoch, 0);
+        return batch;
+    }
+
+    private static boolean remembersKafkaProducer(Broker broker) {
+        return broker.batchPublisher()
+                .publishFromKafka(broker.topics().find("t").orElseThrow(), 0, batch(1, 0))
+                .join()
+                .isDuplicate();
+    }
+
+    private static boolean remembersOwnProducer(Broker broker) {
+        return broker.batchPublisher()
+                .publish("t", OptionalInt.of(0), batch(2, 1), Optional.empty())
+                .join()
+                .isDuplicate();
+    }
+
+    @Test
+    void idleKafkaProducersExpireEarlyWhenMemoryIsShort(@TempDir Path directory) throws IOException {
+        try (BrokerFixture fixture =
+                new BrokerFixture(directory.resolve("data")).set("mq.retention.interval", "100ms")) {
+            Broker broker = fixture.start();
+            fixture.create("t", 1);
+            broker.batchPublisher().start(ProducerOpenRequest.of("t", 2)).join();
+            assertThat(remembersKafkaProducer(broker)).isFalse();
+            assertThat(remembersOwnProducer(broker)).isFalse();
+            MemoryAccount metadata = broker.memory().account(Share.METADATA);
+            metadata.charge(metadata.limit() / 2);
+
+            // Each attempt uses the producer, and the two clocks cannot be moved at the same instant.
+            await().pollInterval(Duration.ofMillis(300)).until(() -> {
+                boolean isRemembered = remembersKafkaProducer(broker);
+                fixture.passNanoTime(Duration.ofMinutes(16));
+                fixture.passTime(Duration.ofMinutes(16));
+                return !isRemembered;
+            });
+            assertThat(remembersOwnProducer(broker)).isTrue();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.mq.kafka.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.message.TopicConfig;
+import io.mq.kafka.TestKafka;
+import io.mq.kafka.TestKafkaCluster;
+import io.mq.kafka.TestKafkaCluster.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class GroupFailoverTest {
+
+    private final TestKafkaCluster cluster = new TestKafkaCluster();
+
+    private static ConditionFactory eventually() {
+        return await().atMost(TestKafka.TIMEOUT).ignoreExceptions();
+    }
+
+    @Test
+    void memberKeepsItsGenerationAndItsOffsetInAnotherShard(@TempDir Path directory) throws IOException {
+        try (cluster) {
+            cluster.start(directory, 2);
+            eventually()
+                    .until(() -> cluster.leader(0)
+                                    .broker()
+                                    .topics()
+                                    .create("t", 1, TopicConfig.DEFAULTS)
+                                    .join()
+                            != null);
+            Broker any = cluster.leader(0).broker();
+            int shard = 1 - any.topics().find("t").orElseThrow().shardOf(0);
+            eventually().until(any::distributesCoordinators);
+            String group = Stream.iterate("g", name -> name + "g")
+                    .filter(name -> any.groups().kafka().shardOf(name) == shard)
+                    .findFirst()
+                    .orElseThrow();
+            ClassicMember member = new ClassicMember(cluster.leader(shard).connect(), group, "t");
+            eventually()
+                    .untilAsserted(() ->
+                            member.through(cluster.leader(shard).connect()).join());
+            eventually()
+                    .until(() -> member.through(cluster.leader(shard).connect()).commit(7) == Errors.NONE);
+
+            cluster.stop(cluster.leader(shard));
+
+            eventually()
+                    .until(() -> member.through(cluster.leader(shard).connect()).heartbeat() == Errors.NONE);
+            eventually().untilAsserted(() -> {
+                GroupPartition partition = cluster.leader(shard)
+                        .broker()
+                        .groups()
+                        .describe(group)
+                        .partitions()
+                        .get(0);
+                assertThat(partition.committed()).hasValue(7);
+            });
+            eventually()
+                    .until(() -> member.through(cluster.leader(shard).connect()).commit(3) == Errors.NONE);
+            eventually().untilAsserted(() -> {
+                Member leader = cluster.leader(shard);
+                Member other = cluster.running().stream()
+                        .filter(each -> !each.equals(leader))
+                        .findAny()
+                        .orElseThrow();
+                assertThat(member.through(other.connect()).commit(4)).isEqualTo(Errors.NOT_COORDINATOR);
+            });
+        }
+    }
+}
