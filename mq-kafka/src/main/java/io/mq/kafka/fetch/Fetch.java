@@ -34,6 +34,11 @@ final class Fetch implements FetchOutput {
     /** The most record bytes in a response. Clients ask for 50 MiB by default, which one slow client could hold. */
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
+    /** A request keeps its memory while it waits, so a larger one waits no longer than clients do by default. */
+    private static final int MANY_PARTITIONS = 1_000;
+
+    private static final int DEFAULT_WAIT_MILLIS = 500;
+
     /** The first version whose clients can read ZSTD (KIP-110). */
     private static final int ZSTD_VERSION = 10;
 
@@ -61,11 +66,16 @@ final class Fetch implements FetchOutput {
                 request.minBytes(),
                 Math.max(0, request.maxBytes()),
                 Long.MAX_VALUE,
-                Duration.ofMillis(partitions.isEmpty() ? 0 : Math.max(0, request.maxWaitMs())));
+                waitMax(request, partitions.size()));
         return call.session()
                 .kafkaRecords()
                 .fetch(fetch.limitedTo(RESPONSE_BYTES_MAX, Long.MAX_VALUE), this)
                 .thenApply(done -> response(partitions));
+    }
+
+    private static Duration waitMax(FetchRequestData request, int partitions) {
+        int millis = partitions == 0 ? 0 : Math.max(0, request.maxWaitMs());
+        return Duration.ofMillis(partitions > MANY_PARTITIONS ? Math.min(millis, DEFAULT_WAIT_MILLIS) : millis);
     }
 
     private FetchResponseData response(List<PartitionFetch> partitions) {

@@ -52,7 +52,7 @@ final class Production {
     /** The number of bytes to convert before giving the thread to other connections. */
     private static final int TASK_BYTES = 1 << 20;
 
-    /** A batch up to this size does not wait for the journal's memory, so that heavy producers cannot block light ones. */
+    /** A request up to this size does not wait for the journal's memory, so that heavy producers cannot block light ones. */
     private static final int SMALL_BYTES = 4 << 10;
 
     /** A batch is in memory in three forms during its conversion. */
@@ -67,6 +67,8 @@ final class Production {
     private final Queue<Append> unsent = new ArrayDeque<>();
     private final CompletableFuture<Void> turnEnded = new CompletableFuture<>();
     private final CompletableFuture<ProduceResponseData> answer = new CompletableFuture<>();
+
+    private long sentBytes;
 
     /** The number of batches that have no outcome yet. */
     private int open;
@@ -93,6 +95,8 @@ final class Production {
                 Append append = new Append(topic.name(), partition);
                 results.partitionResponses().add(append.result);
                 unsent.add(append);
+                sentBytes +=
+                        partition.records() == null ? 0 : partition.records().sizeInBytes();
             }
         }
         open = unsent.size();
@@ -114,7 +118,7 @@ final class Production {
                 return;
             }
             Append append = unsent.element();
-            if (append.sentBytes() > SMALL_BYTES && !account(Share.JOURNAL).mayRead(this::resume)) {
+            if (sentBytes > SMALL_BYTES && !account(Share.JOURNAL).mayRead(this::resume)) {
                 return;
             }
             int batchBytesMax = session.limits().batchBytesMax();
@@ -185,10 +189,6 @@ final class Production {
             this.result = new PartitionProduceResponse().setIndex(sent.index());
         }
 
-        int sentBytes() {
-            return sent.records() == null ? 0 : sent.records().sizeInBytes();
-        }
-
         /** Submits or refuses the batch. Returns false, and does neither, if it is larger than {@code bytesMax}. */
         boolean trySubmit(int bytesMax) {
             // A refused batch may have been decompressed in full.
@@ -197,7 +197,8 @@ final class Production {
                 Optional<RecordBatch> batch = convert(bytesMax);
                 batch.ifPresent(this::submit);
                 return batch.isPresent();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
+                // Even a codec that cannot be loaded must not keep the turn from ending.
                 failed(e);
                 return true;
             }

@@ -178,10 +178,9 @@ class FetchTest {
         await().until(() -> System.currentTimeMillis() > first);
         long second = produce(client, stamped, batch("c")).logAppendTimeMs();
 
-        assertThat(records(fetch(client, stamped, 0)))
-                .allMatch(record -> record.hasTimestampType(TimestampType.LOG_APPEND_TIME))
-                .extracting(record -> record.timestamp())
-                .containsExactly(first, first, second);
+        MemoryRecords fetched = fetch(client, stamped, 0);
+        assertThat(fetched.batches()).allMatch(batch -> batch.timestampType() == TimestampType.LOG_APPEND_TIME);
+        assertThat(records(fetched)).extracting(record -> record.timestamp()).containsExactly(first, first, second);
         assertThat(produce(client, topic, batch("a")).logAppendTimeMs()).isEqualTo(-1);
     }
 

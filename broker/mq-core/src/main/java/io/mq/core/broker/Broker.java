@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.Clients;
+import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
@@ -83,6 +84,7 @@ public final class Broker implements Closeable {
     private final Shredder shredder;
     private final Snapshots snapshots;
     private final Tiering tiering;
+    private final Compaction compaction;
     private final Leadership leadership;
     private final ClusterOperations cluster;
     private final BrokerClock clock;
@@ -115,6 +117,7 @@ public final class Broker implements Closeable {
             Shredder shredder,
             Snapshots snapshots,
             Tiering tiering,
+            Compaction compaction,
             Leadership leadership,
             ClusterOperations cluster,
             BrokerClock clock,
@@ -142,6 +145,7 @@ public final class Broker implements Closeable {
         this.shredder = shredder;
         this.snapshots = snapshots;
         this.tiering = tiering;
+        this.compaction = compaction;
         this.leadership = leadership;
         this.cluster = cluster;
         this.clock = clock;
@@ -253,6 +257,10 @@ public final class Broker implements Closeable {
         return tiering.status();
     }
 
+    public Compaction compaction() {
+        return compaction;
+    }
+
     public Shredder shredder() {
         return shredder;
     }
@@ -350,6 +358,7 @@ public final class Broker implements Closeable {
         tiering.close();
         drain();
         threads.stopMaintenance();
+        compaction.close();
         for (Shard shard : shards.all()) {
             shard.journal().drain();
         }

@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.client.Clients;
+import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
 import io.mq.core.broker.encryption.BatchEncryptor;
@@ -550,6 +551,19 @@ final class BrokerAssembly {
         BrokerGauges gauges = new BrokerGauges(
                 shards, topics, groups, transactions.monitor(), status, cluster, membership, platform.clock());
         membership.ifPresent(nodeMembership -> nodeMembership.serving(status, gauges::report));
+        Compaction compaction = new Compaction(
+                config.maintenance().compaction(),
+                shards,
+                keyring,
+                memory.account(Share.COMPACTION),
+                diskSpace,
+                threads.cleaner(),
+                platform);
+        compaction.startOn(
+                threads.maintenance(),
+                clock.earliest(),
+                status.nodeId(),
+                membership.map(NodeMembership::operations).map(peers -> gauges::gather));
         return new Broker(
                 directory,
                 objectStore,
@@ -589,6 +603,7 @@ final class BrokerAssembly {
                 new Shredder(shards, topics, encryption, keyring),
                 snapshots,
                 tiering,
+                compaction,
                 shards.catalog().leadership(),
                 cluster,
                 clock,

@@ -254,9 +254,21 @@ public final class Session {
     }
 
     public CompletableFuture<Topic> alterTopic(String name, int partitions, TopicConfig change) {
-        authorizer.require(Operation.ALTER, Kind.TOPIC, name);
+        requireMayAlter(name, change);
         return change(
                 Operation.ALTER, Resource.topic(name), () -> broker.topics().alter(name, partitions, change));
+    }
+
+    /** Checks that the caller may make a change to a topic. Enabling compaction removes messages, so it needs more. */
+    public void requireMayAlter(String name, TopicConfig change) {
+        authorizer.require(Operation.ALTER, Kind.TOPIC, name);
+        boolean wasCompacted = broker.topics()
+                .find(name)
+                .filter(topic -> topic.config().isCompacted())
+                .isPresent();
+        if (change.isCompacted() && !wasCompacted) {
+            authorizer.require(Operation.DELETE, Kind.TOPIC, name, "enable compaction");
+        }
     }
 
     /** Returns the warning, if any, for a following {@link #alterTopic}. Empty if the caller may not alter the topic. */

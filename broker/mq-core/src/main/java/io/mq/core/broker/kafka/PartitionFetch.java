@@ -60,6 +60,7 @@ public final class PartitionFetch {
     private int count;
     private long oldestAppendMillis;
     private BrokerException failure;
+    private boolean isUnreadable;
 
     /** @param bytesMax the maximum size of this partition's records, unless the response's first record is larger */
     public PartitionFetch(String topic, int number, long offset, int bytesMax) {
@@ -168,7 +169,7 @@ public final class PartitionFetch {
      * that error waits for the fetch's wait time.
      */
     boolean hasUrgentFailure() {
-        return failure != null && failure.reason() != Reason.CORRUPT_DATA && failure.reason() != Reason.INTERNAL;
+        return failure != null && !isUnreadable;
     }
 
     /** Runs {@code waiter} when the partition may have changed since the last {@link #refresh}. */
@@ -246,6 +247,7 @@ public final class PartitionFetch {
             }
         } catch (BrokerException e) {
             failure = count == 0 ? e : null;
+            isUnreadable = e.reason() != Reason.OFFSET_OUT_OF_RANGE;
         }
         nextOffset = scan.nextOffset();
         countedOffset = nextOffset;
