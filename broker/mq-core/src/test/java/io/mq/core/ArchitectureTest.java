@@ -135,7 +135,7 @@ class ArchitectureTest {
             mayDependOn("overview", "queue", "cluster", "message", "error");
 
     @ArchTest
-    static final ArchRule clusterUsesOnlyAllowedPackages = mayDependOn("cluster", "error");
+    static final ArchRule clusterUsesOnlyAllowedPackages = mayDependOn("cluster", "config", "error");
 
     @ArchTest
     static final ArchRule tlsUsesOnlyAllowedPackages = noClasses()

@@ -2,6 +2,7 @@ package io.mq.kafka.admin;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.metadata.KafkaNodes;
@@ -30,7 +31,8 @@ public final class AdminApis {
     public AdminApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         TopicConfigs configs = new TopicConfigs(broker.topics().defaults());
         Changes changes = new Changes(broker);
-        this.topics = new TopicChanges(broker.topics(), nodes, configs, changes);
+        this.topics = new TopicChanges(
+                broker.topics(), nodes, configs, changes, configuration.get(KafkaSettings.DEFAULT_PARTITIONS));
         this.settings = new ConfigChanges(topics, configs, changes);
         this.descriptions = new ConfigDescriptions(configuration, nodes, configs);
         this.logDirs = new LogDirs(broker.status());

@@ -2,6 +2,7 @@ package io.mq.kafka.admin;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.Setting;
 import io.mq.core.message.TopicConfig;
 import io.mq.kafka.admin.TopicConfigs.Value;
 import io.mq.kafka.api.Call;
@@ -40,17 +41,13 @@ final class ConfigDescriptions {
     private final KafkaNodes nodes;
     private final TopicConfigs configs;
     private final Map<String, Value> defaults;
-    private final Value createsTopics;
+    private final Configuration configuration;
 
     ConfigDescriptions(Configuration configuration, KafkaNodes nodes, TopicConfigs configs) {
         this.nodes = nodes;
         this.configs = configs;
         this.defaults = configs.values(TopicConfig.DEFAULTS);
-        this.createsTopics = new Value(
-                configuration.get(KafkaSettings.AUTO_CREATE_TOPICS).toString(),
-                configuration.isGiven(KafkaSettings.AUTO_CREATE_TOPICS)
-                        ? ConfigSource.STATIC_BROKER_CONFIG
-                        : ConfigSource.DEFAULT_CONFIG);
+        this.configuration = configuration;
     }
 
     CompletableFuture<DescribeConfigsResponseData> describe(Call call, DescribeConfigsRequestData request) {
@@ -115,18 +112,24 @@ final class ConfigDescriptions {
                     .formatted(brokers.self().id()));
         }
         List<Entry> entries = new ArrayList<>(List.of(
-                new Entry("auto.create.topics.enable", createsTopics, ConfigDef.Type.BOOLEAN, false),
+                configured("auto.create.topics.enable", KafkaSettings.AUTO_CREATE_TOPICS, ConfigDef.Type.BOOLEAN),
                 fixed("broker.id", id, ConfigDef.Type.INT),
                 fixed("node.id", id, ConfigDef.Type.INT),
                 fixed("default.replication.factor", brokers.all().size(), ConfigDef.Type.INT),
                 fixed("delete.topic.enable", true, ConfigDef.Type.BOOLEAN),
-                fixed("num.partitions", 1, ConfigDef.Type.INT)));
+                configured("num.partitions", KafkaSettings.DEFAULT_PARTITIONS, ConfigDef.Type.INT)));
         defaults.forEach((name, value) -> {
             if (!TopicConfigs.isWithoutEffect(name) && brokerName(name) != null) {
                 entries.add(new Entry(brokerName(name), value, TopicConfigs.definition(name).type, false));
             }
         });
         return entries;
+    }
+
+    private Entry configured(String name, Setting<?> setting, ConfigDef.Type type) {
+        ConfigSource source =
+                configuration.isGiven(setting) ? ConfigSource.STATIC_BROKER_CONFIG : ConfigSource.DEFAULT_CONFIG;
+        return new Entry(name, new Value(configuration.get(setting).toString(), source), type, false);
     }
 
     private static Entry fixed(String name, Object value, ConfigDef.Type type) {

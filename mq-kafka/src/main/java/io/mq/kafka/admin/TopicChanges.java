@@ -53,12 +53,14 @@ final class TopicChanges {
     private final KafkaNodes nodes;
     private final TopicConfigs configs;
     private final Changes changes;
+    private final int defaultPartitions;
 
-    TopicChanges(Topics topics, KafkaNodes nodes, TopicConfigs configs, Changes changes) {
+    TopicChanges(Topics topics, KafkaNodes nodes, TopicConfigs configs, Changes changes, int defaultPartitions) {
         this.topics = topics;
         this.nodes = nodes;
         this.configs = configs;
         this.changes = changes;
+        this.defaultPartitions = defaultPartitions;
     }
 
     CompletableFuture<CreateTopicsResponseData> create(Call call, CreateTopicsRequestData request) {
@@ -104,7 +106,7 @@ final class TopicChanges {
         return new TopicExistsException("Topic '%s' already exists.".formatted(name));
     }
 
-    private static int partitions(CreatableTopic wanted) {
+    private int partitions(CreatableTopic wanted) {
         if (!wanted.assignments().isEmpty()) {
             return assignedPartitions(wanted);
         }
@@ -118,7 +120,7 @@ final class TopicChanges {
                     "the number of partitions must be positive, or -1 for the default; found "
                             + wanted.numPartitions());
         }
-        return Math.max(1, wanted.numPartitions());
+        return wanted.numPartitions() == UNSET ? defaultPartitions : wanted.numPartitions();
     }
 
     private static int assignedPartitions(CreatableTopic wanted) {
@@ -187,9 +189,11 @@ final class TopicChanges {
 
     /** @param topic from {@link #alterable} */
     CompletableFuture<Topic> alter(Session session, Topic topic, int partitions, TopicConfig change, boolean isDryRun) {
-        return isDryRun
-                ? CompletableFuture.completedFuture(topics.validateChange(topic.name(), partitions, change))
-                : session.alterTopic(topic.name(), partitions, change);
+        if (isDryRun) {
+            session.requireMayAlter(topic.name(), change);
+            return CompletableFuture.completedFuture(topics.validateChange(topic.name(), partitions, change));
+        }
+        return session.alterTopic(topic.name(), partitions, change);
     }
 
     CompletableFuture<DeleteTopicsResponseData> delete(Call call, DeleteTopicsRequestData request) {

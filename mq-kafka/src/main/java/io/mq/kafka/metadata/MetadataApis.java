@@ -75,11 +75,13 @@ public final class MetadataApis {
     private final Topics topics;
     private final KafkaNodes nodes;
     private final boolean createsTopics;
+    private final int defaultPartitions;
 
     public MetadataApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         this.topics = broker.topics();
         this.nodes = nodes;
         this.createsTopics = configuration.get(KafkaSettings.AUTO_CREATE_TOPICS);
+        this.defaultPartitions = configuration.get(KafkaSettings.DEFAULT_PARTITIONS);
     }
 
     public List<Api<?>> apis() {
@@ -158,7 +160,7 @@ public final class MetadataApis {
                 throw e;
             }
             return call.session()
-                    .createTopic(name, 1, TopicConfig.DEFAULTS)
+                    .createTopic(name, defaultPartitions, TopicConfig.DEFAULTS)
                     .thenApply(Created::topic)
                     .thenApply(Found::of);
         }

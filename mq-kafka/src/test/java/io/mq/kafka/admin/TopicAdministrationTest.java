@@ -60,8 +60,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TopicAdministrationTest {
 
     @RegisterExtension
-    static final TestKafka kafka =
-            TestKafka.with("mq.topic.retention=3d", "mq.limits.topic-partitions-max=10", "mq.access.sign-in=optional");
+    static final TestKafka kafka = TestKafka.with(
+            "mq.topic.retention=3d",
+            "mq.kafka.default-partitions=2",
+            "mq.limits.topic-partitions-max=10",
+            "mq.access.sign-in=optional");
 
     private final Admin admin = kafka.admin();
 
@@ -148,7 +151,7 @@ class TopicAdministrationTest {
                 admin.describeCluster().controller().get().idString()));
 
         String threeDays = Long.toString(Duration.ofDays(3).toMillis());
-        assertThat(stored("plain")).map(Topic::partitions).hasValue(1);
+        assertThat(stored("plain")).map(Topic::partitions).hasValue(2);
         assertThat(topic.get("retention.ms"))
                 .returns(threeDays, ConfigEntry::value)
                 .returns(ConfigSource.STATIC_BROKER_CONFIG, ConfigEntry::source);
@@ -160,6 +163,7 @@ class TopicAdministrationTest {
                 .returns(true, ConfigEntry::isDefault);
         assertThat(topic.entries()).noneMatch(entry -> entry.value() == null);
         assertThat(broker.get("log.retention.ms").value()).isEqualTo(threeDays);
+        assertThat(broker.get("num.partitions").value()).isEqualTo("2");
         assertThat(broker.get("log.cleanup.policy").value()).isEqualTo("delete");
         assertThat(broker.get("default.replication.factor").value()).isEqualTo("1");
     }
@@ -213,7 +217,7 @@ class TopicAdministrationTest {
                         admin.createTopics(List.of(new NewTopic("imagined", 11, (short) 1)), dryRun)
                                 .all(),
                         admin.createPartitions(
-                                        Map.of("checked", NewPartitions.increaseTo(2)),
+                                        Map.of("checked", NewPartitions.increaseTo(3)),
                                         new CreatePartitionsOptions().validateOnly(true))
                                 .all(),
                         admin.incrementalAlterConfigs(
@@ -225,7 +229,7 @@ class TopicAdministrationTest {
                         Errors.NONE, Errors.TOPIC_ALREADY_EXISTS, Errors.POLICY_VIOLATION, Errors.NONE, Errors.NONE);
 
         assertThat(stored("imagined")).isEmpty();
-        assertThat(stored("checked")).map(Topic::partitions).hasValue(1);
+        assertThat(stored("checked")).map(Topic::partitions).hasValue(2);
         assertThat(settings("checked")).isEqualTo(TopicConfig.DEFAULTS);
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MetadataTest {
 
     @RegisterExtension
-    static final TestKafka kafka = TestKafka.with();
+    static final TestKafka kafka = TestKafka.with("mq.kafka.default-partitions=4");
 
     private static Topic create(String name, int partitions) {
         return kafka.broker()
@@ -125,7 +125,7 @@ class MetadataTest {
                 .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
         assertThat(errors(request(name))).containsExactly(Errors.NONE);
-        assertThat(kafka.broker().topics().find(name)).map(Topic::partitions).hasValue(1);
+        assertThat(kafka.broker().topics().find(name)).map(Topic::partitions).hasValue(4);
     }
 
     @Test

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Records the creator of each topic and enforces topic quotas. Creations in progress are tracked only in memory. That
- * is enough even in a cluster, because a single node creates all topics.
+ * Records the creator of each topic and enforces topic quotas. Creations in progress are tracked only in this node's
+ * memory. gRPC and REST calls all reach one node, but Kafka clients can exceed a quota by creating topics at several at once.
  *
  * <p>Thread-safe and non-blocking.
  */

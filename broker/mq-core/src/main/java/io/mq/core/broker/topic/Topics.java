@@ -1,5 +1,6 @@
 package io.mq.core.broker.topic;
 
+import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Limits;
@@ -20,6 +21,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateView;
+import io.mq.core.state.compaction.CompactionRules;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
@@ -105,6 +107,7 @@ public final class Topics {
         requireNotNegative(wanted);
         requireWithinLimits(config);
         requireStoreIfTiered(config);
+        CompactionRules.requireCompatible(name, config);
         encryption.requireNotPending();
         if (state.topic(name).isEmpty()) {
             requireCapacityFor(1, wanted, wanted);
@@ -160,6 +163,7 @@ public final class Topics {
         requireNotNegative(partitions);
         requireWithinLimits(change);
         requireStoreIfTiered(TopicConfig.DEFAULTS.with(change));
+        CompactionConflicts.requireAlterable(shards, topic, change);
         if (partitions > topic.partitions()) {
             requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
