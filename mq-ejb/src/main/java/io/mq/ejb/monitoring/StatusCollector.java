@@ -2,6 +2,8 @@ package io.mq.ejb.monitoring;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.client.KafkaTraffic;
+import io.mq.core.broker.compaction.CompactionStatus;
 import io.mq.core.broker.encryption.EncryptionStatus;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
@@ -49,6 +51,8 @@ final class StatusCollector implements MultiCollector {
         TierStatus tier = broker.tierStatus();
         addNode(all, tier);
         addTier(all, tier);
+        addCompaction(all, broker.compaction().status());
+        addKafka(all, broker.clients().local().kafka());
         addTransactions(all, broker.transactions().monitor());
         addMemory(all);
         addTopics(all);
@@ -169,6 +173,38 @@ final class StatusCollector implements MultiCollector {
                 "mq_tier_downloaded_bytes",
                 "Bytes of segments that this node has downloaded.",
                 tier.downloadedBytes()));
+    }
+
+    private static void addCompaction(List<MetricSnapshot> all, CompactionStatus status) {
+        all.add(gauge("mq_compaction_pending_bytes", "Bytes of segments that await this node's cleaner.", (double)
+                status.pendingBytes()));
+        all.add(counter("mq_compaction_passes", "Completed passes over a compacted partition.", status.passes()));
+        all.add(counter(
+                "mq_compaction_read_bytes", "Uncompressed bytes that the cleaner has read.", status.readBytes()));
+        all.add(counter(
+                "mq_compaction_removed_messages",
+                "Replaced messages and expired tombstones removed.",
+                status.removedMessages()));
+        all.add(counter(
+                "mq_compaction_freed_bytes", "Bytes by which compaction has shrunk segments.", status.freedBytes()));
+    }
+
+    private static void addKafka(List<MetricSnapshot> all, KafkaTraffic kafka) {
+        all.add(gauge("mq_kafka_connections", "Open connections of Kafka clients.", (double) kafka.connections()));
+        all.add(counter(
+                "mq_kafka_connections_refused", "Kafka connections refused at a limit.", kafka.refusedConnections()));
+        all.add(counter(
+                "mq_kafka_malformed_requests",
+                "Kafka requests that closed their connection.",
+                kafka.malformedRequests()));
+        CounterSnapshot.Builder requests =
+                CounterSnapshot.builder().name("mq_kafka_requests").help("Kafka requests, by API and first error.");
+        kafka.requests()
+                .forEach((outcome, count) -> requests.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .labels(Labels.of("api", outcome.api(), "error", outcome.error()))
+                        .value(count.doubleValue())
+                        .build()));
+        all.add(requests.build());
     }
 
     private static void addTransactions(List<MetricSnapshot> all, TransactionMonitor monitor) {

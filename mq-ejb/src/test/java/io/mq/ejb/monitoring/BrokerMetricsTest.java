@@ -150,6 +150,7 @@ class BrokerMetricsTest {
         broker.queues()
                 .receive(new WorkRequest("orders", "workers", "", "test", Optional.empty()), 1, Duration.ZERO)
                 .join();
+        broker.clients().local().kafka().served("Produce", "NONE");
         Map<String, String> documented = new TreeMap<>();
         Matcher rows = Pattern.compile("\\| `(mq_\\w+)` \\| (\\w+) \\|").matcher(ofASingleNode(Files.readString(PAGE)));
         while (rows.find()) {

@@ -13,6 +13,7 @@ import io.mq.bench.latency.LatencyCommand;
 import io.mq.bench.load.ConsumeCommand;
 import io.mq.bench.load.MixedCommand;
 import io.mq.bench.load.ProduceCommand;
+import io.mq.bench.micro.CompactionCommand;
 import io.mq.bench.micro.MicroCommand;
 import io.mq.bench.neighbours.NeighboursCommand;
 import io.mq.bench.peers.GuardCommand;
@@ -66,6 +67,7 @@ import picocli.CommandLine.ScopeType;
             TieredCommand.class,
             ReplaceNodeCommand.class,
             StartCommand.class,
+            CompactionCommand.class,
             ChartCommand.class,
             MicroCommand.class
         },

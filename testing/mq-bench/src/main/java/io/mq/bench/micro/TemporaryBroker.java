@@ -13,6 +13,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,16 +24,21 @@ record TemporaryBroker(Broker broker, Path directory) implements Closeable {
 
     /** @param isEncrypted whether encryption at rest is enabled */
     static TemporaryBroker open(boolean isEncrypted) throws IOException {
+        return open(
+                Map.of("mq.encryption.master-key", isEncrypted ? MASTER_KEY : ""),
+                Runtime.getRuntime().maxMemory());
+    }
+
+    /** @param heapBytes the heap size from which the broker derives its memory budget */
+    static TemporaryBroker open(Map<String, String> more, long heapBytes) throws IOException {
         Path directory = Files.createTempDirectory("mq-micro");
-        Map<String, String> settings = Map.of(
-                "mq.data-dir",
-                directory.resolve("data").toString(),
-                "mq.storage.free-bytes-min",
-                "0",
-                "mq.encryption.master-key",
-                isEncrypted ? MASTER_KEY : "");
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("mq.data-dir", directory.resolve("data").toString());
+        settings.put("mq.storage.free-bytes-min", "0");
         Broker broker = Broker.open(
-                BrokerConfig.from(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)))),
+                BrokerConfig.from(
+                        Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key))),
+                        heapBytes),
                 BrokerPlatform.real(BrokerListener.NONE),
                 path -> new NoStore());
         return new TemporaryBroker(broker, directory);

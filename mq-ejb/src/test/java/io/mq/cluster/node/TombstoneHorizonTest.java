@@ -1,0 +1,98 @@
+package io.mq.cluster.node;
+
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class TombstoneHorizonTest {
+
+    private static final TopicConfig COMPACTED = TopicConfig.DEFAULTS
+            .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT)
+            .with(TopicSetting.COMPACTION_LAG_MAX, Duration.ofMillis(1))
+            .with(TopicSetting.TOMBSTONE_RETENTION, Duration.ZERO);
+
+    @Test
+    void tombstoneStaysUntilAnAbsentReplicaHasRemovedItsValue(@TempDir Path directory) throws IOException {
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
+            cluster.set("mq.retention.interval", "200ms");
+            cluster.set("mq.checkpoint.interval", "200ms");
+            List<String> nodes = List.of("n1", "n2", "n3");
+            nodes.forEach(id -> cluster.start(id, directory.resolve(id)));
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(
+                            () -> cluster.leader()
+                                    .broker()
+                                    .topics()
+                                    .create("c", 1, COMPACTED)
+                                    .join(),
+                            created -> true);
+            publish(cluster, keyed("gone"));
+            nodes.forEach(id -> awaitKeys(cluster, id, "gone"));
+
+            cluster.stop("n3");
+            publish(cluster, Record.tombstone(StandardCharsets.UTF_8.encode("gone")));
+            // Each of these takes another round of planning and cleaning, in which the tombstone could have gone.
+            for (int round = 0; round < 3; round++) {
+                publish(cluster, keyed("kept"));
+                publish(cluster, keyed("kept"));
+                awaitKeys(cluster, "n1", "-gone", "kept");
+            }
+
+            cluster.start("n3", directory.resolve("n3"));
+            nodes.forEach(id -> awaitKeys(cluster, id, "kept"));
+        }
+    }
+
+    private static Record keyed(String key) {
+        return new Record(Optional.of(StandardCharsets.UTF_8.encode(key)), ByteBuffer.allocate(1), List.of());
+    }
+
+    private static void publish(LocalCluster cluster, Record record) {
+        PublishRequest request = new PublishRequest("c", OptionalInt.of(0), record, false, Optional.empty());
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(
+                        () -> cluster.leader()
+                                .broker()
+                                .publisher()
+                                .publish(request)
+                                .join(),
+                        published -> true);
+    }
+
+    private static void awaitKeys(LocalCluster cluster, String nodeId, String... keys) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> keysAt(cluster.node(nodeId).broker()), List.of(keys)::equals);
+    }
+
+    /** Returns the keys in the node's own replica, with a minus sign before those of tombstones. */
+    private static List<String> keysAt(Broker broker) {
+        return broker.reader().fetch("c", 0, 0, 100, 1 << 20, Duration.ZERO).join().messages().stream()
+                .map(Fetched.Message::record)
+                .map(record -> (record.isTombstone() ? "-" : "")
+                        + StandardCharsets.UTF_8.decode(
+                                record.key().orElseThrow().duplicate()))
+                .toList();
+    }
+}
