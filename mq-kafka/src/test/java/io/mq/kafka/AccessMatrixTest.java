@@ -18,11 +18,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -59,7 +61,7 @@ class AccessMatrixTest {
                 .permissions()
                 .forEach(all -> TestUsers.put(kafka, new AccessRule(false, Subject.user("locked"), all).toEntry()));
         TestUsers.addToken(kafka, "mq_full", "admin");
-        TestUsers.addToken(kafka, "mq_narrow", "admin", "describe cluster");
+        TestUsers.addToken(kafka, "mq_narrow", "admin", "describe topic:other");
         RequestSamples.createTopic(kafka);
     }
 
@@ -89,7 +91,7 @@ class AccessMatrixTest {
                 "the password of a user without rules", password("stranger"),
                 "the certificate of a user without rules", connect("stranger"),
                 "the password of a locked-out administrator", password("locked"),
-                "an administrator's token for 'describe cluster'", token("mq_narrow"));
+                "an administrator's token for another topic", token("mq_narrow"));
         Map<String, RawClient> allowed = Map.of(
                 "an administrator's password", password("admin"),
                 "an administrator's token", token("mq_full"),
@@ -126,7 +128,13 @@ class AccessMatrixTest {
 
     private static Set<Errors> errors(RawClient client, ApiKeys key, int version) {
         client.send(RequestSamples.of(key, version), version);
-        return client.receiveResponse().errorCounts().keySet();
+        AbstractResponse response = client.receiveResponse();
+        // Before version 3, this response has no place for an error, and Kafka also denies with an empty list.
+        return response.data() instanceof DescribeLogDirsResponseData directories
+                        && version < 3
+                        && directories.results().isEmpty()
+                ? Set.of(Errors.CLUSTER_AUTHORIZATION_FAILED)
+                : response.errorCounts().keySet();
     }
 
     @Test

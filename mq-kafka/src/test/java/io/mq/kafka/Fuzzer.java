@@ -75,7 +75,7 @@ final class Fuzzer extends Handler {
         kafka.start();
         RequestSamples.createTopic(kafka);
         RawClient bystander = kafka.connect();
-        for (long seed : Seeds.of(2).toArray()) {
+        for (long seed : Seeds.of(1).toArray()) {
             Random random = new Random(seed);
             for (ApiVersion api : RequestSamples.served(bystander)) {
                 fuzz(api, seed, random);

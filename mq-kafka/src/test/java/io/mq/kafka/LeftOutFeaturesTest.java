@@ -34,7 +34,7 @@ class LeftOutFeaturesTest {
     void transactionalProducerFails() {
         assertThatThrownBy(kafka.producer("transactional.id=orders")::initTransactions)
                 .isNotInstanceOf(TimeoutException.class)
-                .hasStackTraceContaining("does not support");
+                .hasMessageContaining("remove transactional.id");
     }
 
     @Test

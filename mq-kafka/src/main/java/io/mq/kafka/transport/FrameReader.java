@@ -133,8 +133,7 @@ final class FrameReader {
         }
         MemoryAccount account = shared.requests();
         if (reservation == null) {
-            if (isIdle && bytes <= SMALL_BYTES && account.used() < account.limit() + account.limit() / 4) {
-                account.charge(bytes);
+            if (isIdle && ListenerResources.tryAcquireSmall(account, bytes)) {
                 return new Frame(bytes, account);
             }
             // Long polls always hold a little, so a frame that needs the whole share would wait for ever.

@@ -25,6 +25,15 @@ record ListenerResources(
         return connections.tryAcquire(bytes, connections.limit() / 8 * 7);
     }
 
+    /** Lets a small request or response pass those that wait, and overdraw the share by a quarter. */
+    static boolean tryAcquireSmall(MemoryAccount account, long bytes) {
+        if (bytes > FrameReader.SMALL_BYTES || account.used() >= account.limit() + account.limit() / 4) {
+            return false;
+        }
+        account.charge(bytes);
+        return true;
+    }
+
     /** Returns whether slow clients must give up their memory in this account. */
     static boolean isScarce(MemoryAccount account) {
         return account.waiting() > 0 || account.used() >= account.limit() / 4 * 3;

@@ -20,7 +20,7 @@ final class ResponseMemory {
     }
 
     boolean tryReserve(long bytes) {
-        if (!account.tryAcquire(bytes)) {
+        if (!tryAcquireSmall(bytes) && !account.tryAcquire(bytes)) {
             return false;
         }
         hold(bytes);
@@ -29,6 +29,10 @@ final class ResponseMemory {
 
     /** @param cancelled fails to end the wait */
     CompletableFuture<Void> reserve(long bytes, Executor executor, CompletableFuture<Void> cancelled) {
+        if (tryAcquireSmall(bytes)) {
+            hold(bytes);
+            return CompletableFuture.runAsync(() -> {}, executor);
+        }
         Reservation reservation = account.reserve(bytes);
         return reservation
                 .granted(executor)
@@ -40,6 +44,10 @@ final class ResponseMemory {
                     }
                     reservation.close();
                 });
+    }
+
+    private synchronized boolean tryAcquireSmall(long bytes) {
+        return heldBytes == 0 && ListenerResources.tryAcquireSmall(account, bytes);
     }
 
     private void hold(long bytes) {
