@@ -318,6 +318,21 @@ class SparseReadingTest {
         }
     }
 
+    @Test
+    void groupWhoseFilterMatchesNothingHasNoLag() {
+        configure("idle", new GroupChange().filter("wanted = 'never'"));
+        LOGS.forEach(log -> broker.groups().commit("idle", log.name, 0, 0, "").join());
+
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            broker.groups().refreshStatistics(broker.groups().names()).join();
+            for (Log log : LOGS) {
+                assertThat(broker.groups().offsets("idle", log.name).get(0).lag())
+                        .as(log.name)
+                        .isZero();
+            }
+        });
+    }
+
     private static void configure(String group, GroupChange change) {
         broker.groups().configurer().alter(group, change.build()).join();
     }

@@ -10,6 +10,7 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.RetryPolicy;
@@ -50,17 +51,18 @@ final class Administrator {
         }
         String name = "t" + world.nextId();
         int partitions = scenario.oneOf(1, 1, 2, scenario.shards);
-        TopicRules rules = anyRules();
+        boolean isCompactable = scenario.uses(Feature.COMPACTION, 70);
+        TopicRules rules = anyRules(isCompactable);
         TopicConfig config = change(scenario.defaultRules, rules);
         Topic created = world.insist(
                         "create " + name + " " + describe(rules),
                         broker -> broker.topics().create(name, partitions, config))
                 .topic();
-        world.topics.add(new ModelTopic(world.clock, name, created.id(), partitions, rules));
+        world.topics.add(new ModelTopic(world.clock, name, created.id(), partitions, isCompactable, rules));
     }
 
-    private TopicRules anyRules() {
-        return new TopicRules(
+    private TopicRules anyRules(boolean isCompactable) {
+        TopicRules rules = new TopicRules(
                 scenario.uses(Feature.RETENTION_BY_TIME, 40) ? scenario.oneOf(2_000L, 15_000L, 600_000L) : UNLIMITED,
                 scenario.uses(Feature.RETENTION_BY_SIZE, 60)
                         ? scenario.oneOf(1L, 3_000L, 12_000L)
@@ -68,7 +70,20 @@ final class Administrator {
                 scenario.uses(Feature.EXPIRY, 20) ? 10_000 : UNLIMITED,
                 scenario.uses(Feature.TIERING, 75) ? scenario.oneOf(0L, 3_000L, 100_000L) : UNLIMITED,
                 scenario.uses(Feature.KEEP_UNSETTLED, 50),
-                scenario.uses(Feature.DELETE_SETTLED, 50));
+                scenario.uses(Feature.DELETE_SETTLED, 50),
+                Optional.empty());
+        return isCompactable
+                ? rules.compacting(scenario.chance(85) ? Optional.of(anyCompaction()) : Optional.empty())
+                : rules;
+    }
+
+    private TopicRules.Compaction anyCompaction() {
+        long lagMillisMin = scenario.oneOf(0L, 0L, 3_000L);
+        return new TopicRules.Compaction(
+                scenario.chance(25),
+                scenario.oneOf(1_000L, 1_000L, 8_000L, 600_000L),
+                lagMillisMin,
+                lagMillisMin + scenario.oneOf(500L, 5_000L, 600_000L));
     }
 
     private static String describe(TopicRules rules) {
@@ -95,7 +110,21 @@ final class Administrator {
                 .withOptional(
                         TopicSetting.DESTINATION,
                         changed(from, to, rules -> rules.deleteSettled() ? "queue://jms/orders" : ""))
-                .withOptional(TopicSetting.DELETE_SETTLED, changed(from, to, TopicRules::deleteSettled));
+                .withOptional(TopicSetting.DELETE_SETTLED, changed(from, to, TopicRules::deleteSettled))
+                .withOptional(TopicSetting.CLEANUP_POLICY, changed(from, to, Administrator::policyOf))
+                .withOptional(TopicSetting.TOMBSTONE_RETENTION, durationOf(to, TopicRules.Compaction::tombstoneMillis))
+                .withOptional(TopicSetting.COMPACTION_LAG_MIN, durationOf(to, TopicRules.Compaction::lagMillisMin))
+                .withOptional(TopicSetting.COMPACTION_LAG_MAX, durationOf(to, TopicRules.Compaction::lagMillisMax));
+    }
+
+    private static CleanupPolicy policyOf(TopicRules rules) {
+        return rules.compaction()
+                .map(how -> how.hasRetention() ? CleanupPolicy.COMPACT_DELETE : CleanupPolicy.COMPACT)
+                .orElse(CleanupPolicy.DELETE);
+    }
+
+    private static Optional<Duration> durationOf(TopicRules rules, Function<TopicRules.Compaction, Long> millis) {
+        return rules.compaction().map(millis).map(Duration::ofMillis);
     }
 
     private static <T> Optional<T> changed(TopicRules from, TopicRules to, Function<TopicRules, T> setting) {
@@ -103,7 +132,7 @@ final class Administrator {
     }
 
     void alterTopic(ModelTopic topic) {
-        alter(topic, topic.rules(), anyRules());
+        alter(topic, topic.rules(), anyRules(topic.isCompactable()));
     }
 
     /** Sets all settings, whatever the topic has now. */
@@ -153,7 +182,7 @@ final class Administrator {
 
     void createGroup(boolean isQueue) {
         ModelTopic topic = world.anyTopic();
-        if (topic.groups().size() < GROUPS_PER_TOPIC_MAX) {
+        if (topic.groups().size() < GROUPS_PER_TOPIC_MAX && !(isQueue && topic.isCompactable())) {
             int attempts = scenario.has(Feature.DEAD_LETTERS) ? scenario.oneOf(1, 2, 5) : 10_000;
             var options =
                     new ModelGroup.Options(isQueue, scenario.uses(Feature.FILTERS, 50), attempts, scenario.chance(40));
@@ -221,7 +250,7 @@ final class Administrator {
     void abandonClaim(ModelTopic topic) {
         long connection = world.nextId();
         long id = world.nextId();
-        ClaimRequest request = scenario.chance(50) || scenario.has(Feature.KEEP_UNSETTLED)
+        ClaimRequest request = scenario.chance(50) || scenario.has(Feature.KEEP_UNSETTLED) || topic.isCompactable()
                 ? ClaimRequest.of(connection, id, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0)
                 : ClaimRequest.of(connection, id, Claim.Kind.SHARED_SUBSCRIPTION, "s" + id, topic.name(), "", 0);
         world.call(

@@ -23,12 +23,14 @@ import java.util.zip.CRC32C;
 
 /** Finds the sound copies of each offset on the disk and in the store, by reading their bytes. */
 final class Census {
-    private static final Pattern SEGMENT = Pattern.compile("/data/shards/\\d+/topics/.*-(\\d+)/([\\d.]+)/\\d+\\.log");
+    private static final Pattern SEGMENT = Pattern.compile("/data/shards/\\d+/topics/.*-(\\d+)/([\\d.]+)/[^/]+\\.log");
     private static final Pattern MANIFEST_END = Pattern.compile("end ([0-9a-f]+)\n\\z");
     private static final Pattern TIERED = Pattern.compile("\\w+/tier/(\\d+)/(\\d+)/(\\d+)-(\\d+)-.*");
     private static final Pattern OBJECT = Pattern.compile("\\w+/(tier|backup)/(\\d+)/([\\d.]+)/.*-(\\p{XDigit}+)");
 
-    private final Set<Position> local = new HashSet<>();
+    /** The number of local files with each offset. A cleaned segment and its inputs coexist for a while. */
+    private final Map<Position, Integer> local = new HashMap<>();
+
     private final Set<Position> tiered = new HashSet<>();
     private final Set<Position> inSnapshot = new HashSet<>();
     private final Set<Position> encryptedInSnapshot = new HashSet<>();
@@ -46,7 +48,9 @@ final class Census {
         for (Path file : machine.disk().files()) {
             Matcher name = SEGMENT.matcher(file.toString());
             if (name.matches()) {
-                addBatches(local, name.group(1), name.group(2), machine.disk().content(file));
+                Set<Position> found = new HashSet<>();
+                addBatches(found, name.group(1), name.group(2), machine.disk().content(file));
+                found.forEach(position -> local.merge(position, 1, Integer::sum));
             }
         }
         Set<String> listed = listedInManifests(machine.store, history, "manifests/" + history);
@@ -124,7 +128,7 @@ final class Census {
     }
 
     boolean hasSoundBatch(Position position) {
-        return local.contains(position) || inAnyObject.contains(position);
+        return local.containsKey(position) || inAnyObject.contains(position);
     }
 
     /** Ignores the partial and plaintext copies of tiered objects, which need space for a local segment. */
@@ -141,15 +145,21 @@ final class Census {
 
     ModelTopic.Copies copiesOf(Position position) {
         return new ModelTopic.Copies(
-                local.contains(position), tiered.contains(position), inSnapshot.contains(position));
+                local.containsKey(position), tiered.contains(position), inSnapshot.contains(position));
+    }
+
+    /** Returns whether an offset is on the disk, and no file with it is missing in a later census. */
+    boolean hasSameFiles(Census later, Position position) {
+        return local.containsKey(position) && local.get(position).equals(later.local.get(position));
     }
 
     /** Returns the offsets that have fewer copies in a later census. */
     List<Position> damagedIn(Census later) {
-        return Stream.of(local, objectCounts.keySet())
+        return Stream.of(local.keySet(), objectCounts.keySet())
                 .flatMap(Set::stream)
                 .distinct()
                 .filter(position -> !copiesOf(position).equals(later.copiesOf(position))
+                        || !Objects.equals(local.get(position), later.local.get(position))
                         || !Objects.equals(objectCounts.get(position), later.objectCounts.get(position)))
                 .toList();
     }

@@ -141,16 +141,21 @@ final class Faults {
         fault.run();
         Census after = new Census(machine, backups.history());
         world.hasDamage = true;
-        before.damagedIn(after).forEach(position -> account(position, after.copiesOf(position)));
+        before.damagedIn(after).forEach(position -> account(position, before, after));
     }
 
-    private void account(Census.Position position, ModelTopic.Copies left) {
+    private void account(Census.Position position, Census before, Census after) {
+        ModelTopic.Copies left = after.copiesOf(position);
         int partition = Integer.parseInt(position.log().split("\\.")[0]);
         Optional<ModelTopic> topic = world.topics.stream()
                 .filter(each -> each.id() == position.topicId())
                 .findAny();
         if (topic.isPresent() && !position.log().contains(".")) {
-            topic.get().damaged(partition, position.offset(), left);
+            // The other copies may be from before or after a cleaning, which a repair must not mix.
+            var usable = topic.get().isCompactable()
+                    ? new ModelTopic.Copies(before.hasSameFiles(after, position), false, false)
+                    : left;
+            topic.get().damaged(partition, position.offset(), usable);
             return;
         }
         world.hasLoss |= !left.isLocal();

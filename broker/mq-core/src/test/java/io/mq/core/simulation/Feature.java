@@ -35,7 +35,9 @@ enum Feature {
     DAMAGED_FILES(35),
     DAMAGED_OBJECTS(35),
     CLOCK_STEPS(35),
-    CLONES(20);
+    CLONES(20),
+    COMPACTION(40),
+    KAFKA(30);
 
     /** The percentage of seeds that have the feature. */
     final int percent;

@@ -6,6 +6,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.queue.QueueStatistics;
 import io.mq.core.queue.Settlement;
+import io.mq.core.simulation.model.ModelCompaction;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelTopic;
@@ -13,6 +14,7 @@ import io.mq.core.simulation.model.TopicRules;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +46,7 @@ record FinalChecks(
         }
         world.groups().forEach(this::drain);
         world.endTransientFaults();
+        world.topics.stream().filter(ModelTopic::isCompactable).forEach(this::checkCompaction);
         checkStore();
         checkRetention();
         checkSpaceIsFreed();
@@ -85,6 +88,8 @@ record FinalChecks(
             Census census = new Census(world.machine, backups.history());
             census.ignoreInexactCopies(world.machine.store.writtenKeys());
             return unreadable(topic)
+                    // Only a copy of the same version can repair a cleaned segment.
+                    .filter(message -> !topic.isCompactable())
                     .filter(message -> {
                         var position = new Census.Position(
                                 topic.id(), Integer.toString(message.partition()), message.offset());
@@ -206,6 +211,12 @@ record FinalChecks(
             // Retention may have passed the offset in the meantime.
             administrator.seek(group, OptionalInt.of(partition), next, Reason.OFFSET_OUT_OF_RANGE);
         });
+    }
+
+    private void checkCompaction(ModelTopic topic) {
+        var promptly = new TopicRules.Compaction(false, 1_000, 0, 500);
+        administrator.setRules(topic, topic.rules().compacting(Optional.of(promptly)));
+        awaitOrReported("compaction is stuck", () -> ModelCompaction.removable(readers.readAll(topic)));
     }
 
     private void checkStore() {

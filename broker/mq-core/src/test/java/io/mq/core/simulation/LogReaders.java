@@ -1,7 +1,11 @@
 package io.mq.core.simulation;
 
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.batch.Records;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.fetch.FetchedBatches;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.delivery.StartPosition;
@@ -9,9 +13,12 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
+import io.mq.core.simulation.model.ModelCompaction;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelTopic;
+import io.mq.core.simulation.model.Violation;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,13 +26,21 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The clients that read partitions in order: members of log groups, and readers without a group. */
 record LogReaders(World world) {
-    private record Received(int partition, long offset, String payload) {}
+    private record Received(int partition, long offset, long appendMillis, Record record) {
+        ModelMessage checkIn(ModelTopic topic) {
+            ModelMessage message = topic.read(partition, offset, Publishers.payloadOf(record));
+            Violation.require(record.equals(Publishers.toRecord(message)), "a message has changed", message);
+            message.seenWithTime(appendMillis);
+            return message;
+        }
+    }
 
     private static final class Member implements MessageSubscriber {
         private final List<Received> received = new ArrayList<>();
@@ -49,8 +64,8 @@ record LogReaders(World world) {
 
         @Override
         public void deliver(Delivery delivery) {
-            String payload = Publishers.payloadOf(RecordCodec.decode(delivery.record()));
-            received.add(new Received(delivery.partition(), delivery.offset(), payload));
+            Record copy = RecordCodec.decode(ByteBuffer.wrap(Records.content(delivery.record())));
+            received.add(new Received(delivery.partition(), delivery.offset(), delivery.appendTimeMillis(), copy));
         }
 
         @Override
@@ -80,9 +95,8 @@ record LogReaders(World world) {
     }
 
     private void commit(ModelGroup group, List<Received> received, long generation) {
-        List<ModelMessage> messages = received.stream()
-                .map(each -> group.topic().read(each.partition, each.offset, each.payload))
-                .toList();
+        List<ModelMessage> messages =
+                received.stream().map(each -> each.checkIn(group.topic())).toList();
         messages.forEach(group::delivered);
         // After an election, the member may have started again at the committed offset.
         Received last = Collections.max(received, Comparator.comparingLong(Received::offset));
@@ -99,45 +113,82 @@ record LogReaders(World world) {
     void fetch(ModelTopic topic) {
         int partition = world.scenario.random.nextInt(topic.partitions());
         long offset = world.scenario.random.nextLong(topic.messagesOf(partition).count() + 1);
-        for (Received each : fetch(topic.name(), partition, offset)) {
-            topic.read(partition, each.offset, each.payload);
-        }
+        (world.scenario.chance(50)
+                        ? fetch(topic.name(), partition, offset).orElse(List.of())
+                        : fetchBatches(topic.name(), partition, offset))
+                .forEach(each -> each.checkIn(topic));
     }
 
-    private List<Received> fetch(String topic, int partition, long offset) {
+    /** Returns empty if the fetch fails. */
+    private Optional<List<Received>> fetch(String topic, int partition, long offset) {
         Reply<Fetched> reply = world.call(
                 "fetch " + topic + "/" + partition + "@" + offset,
                 broker -> broker.reader().fetch(topic, partition, offset, 2000, 1 << 20, Duration.ZERO));
-        return reply.toOptional().stream()
-                .flatMap(fetched -> fetched.messages().stream())
-                .map(message -> new Received(partition, message.offset(), Publishers.payloadOf(message.record())))
-                .toList();
+        return reply.toOptional()
+                .map(fetched -> fetched.messages().stream()
+                        .map(each -> new Received(
+                                partition, each.offset(), each.appendTime().toEpochMilli(), each.record()))
+                        .toList());
     }
 
-    /** Returns all messages of a topic that can be read now. */
+    private List<Received> fetchBatches(String topic, int partition, long offset) {
+        Reply<FetchedBatches> reply = world.call(
+                "fetch batches of " + topic + "/" + partition + "@" + offset,
+                broker -> broker.reader().fetchBatches(topic, partition, offset, 1 << 20, Duration.ZERO));
+        ByteBuffer bytes = reply.toOptional().map(FetchedBatches::batches).orElse(ByteBuffer.allocate(0));
+        List<Received> received = new ArrayList<>();
+        for (int at = 0; at < bytes.limit(); at += RecordBatch.frameSize(bytes, at)) {
+            RecordBatch batch = RecordBatch.wrap(bytes.slice(at, RecordBatch.frameSize(bytes, at)));
+            long next = batch.baseOffset();
+            for (ByteBuffer encoded : batch.records()) {
+                Record record = RecordCodec.decode(encoded);
+                Violation.require(
+                        record.createTimeMillis().orElse(batch.appendTimeMillis()) <= batch.latestTimeMillis(),
+                        "a batch's latest time is too early",
+                        next);
+                received.add(new Received(partition, next++, batch.appendTimeMillis(), record));
+            }
+        }
+        return received;
+    }
+
+    /** Returns all messages of a topic that can be read now, and checks what compaction has left. */
     Set<ModelMessage> readAll(ModelTopic topic) {
-        return readAll(topic.name()).stream()
-                .map(each -> topic.read(each.partition, each.offset, each.payload))
-                .collect(Collectors.toSet());
+        Replay replay = replay(topic.name());
+        Set<ModelMessage> read =
+                replay.received.stream().map(each -> each.checkIn(topic)).collect(Collectors.toSet());
+        if (replay.isComplete && topic.isCompactable()) {
+            world.applyRules();
+            new ModelCompaction(topic).checkReplay(read, replay.ends);
+        }
+        return read;
     }
 
-    private List<Received> readAll(String topic) {
+    /** @param isComplete whether no request has failed */
+    private record Replay(List<Received> received, List<Long> ends, boolean isComplete) {}
+
+    private Replay replay(String topic) {
         List<Received> all = new ArrayList<>();
+        List<Long> ends = new ArrayList<>();
         var described =
                 world.machine.ask(broker -> broker.topics().describe(topic).partitions());
+        boolean isComplete = described.isOk();
         for (var partition : described.toOptional().orElse(List.of())) {
+            ends.add(partition.end());
             for (long offset = partition.start(); offset < partition.end(); ) {
-                List<Received> page = fetch(topic, partition.partition(), offset);
+                Optional<List<Received>> fetched = fetch(topic, partition.partition(), offset);
+                isComplete &= fetched.isPresent();
+                List<Received> page = fetched.orElse(List.of());
                 all.addAll(page);
                 offset = 1 + (page.isEmpty() ? offset : page.get(page.size() - 1).offset);
             }
         }
-        return all;
+        return new Replay(all, ends, isComplete);
     }
 
     Set<ModelMessage> readDeadLetters(ModelTopic topic) {
-        return readAll(topic.name() + ".dlq").stream()
-                .map(each -> topic.identify(each.payload))
+        return replay(topic.name() + ".dlq").received.stream()
+                .map(each -> topic.identify(Publishers.payloadOf(each.record)))
                 .collect(Collectors.toSet());
     }
 }

@@ -1,8 +1,11 @@
 package io.mq.core.simulation;
 
+import io.mq.batch.BatchBuilder;
+import io.mq.batch.Compression;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.Reason;
@@ -20,6 +23,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The clients that publish, schedule and cancel messages. */
 final class Publishers {
@@ -28,14 +34,19 @@ final class Publishers {
     /** More than a page of the delay index, and more than a queue reads ahead. */
     private static final int MANY_MESSAGES = 1100;
 
+    /** A tombstone has no payload, so this header identifies it. */
+    private static final String TOMBSTONE_HEADER = "id";
+
     private final World world;
     private final Scenario scenario;
     private final Deque<Runnable> cancellations = new ArrayDeque<>();
 
     /** Messages that are about to be published together. */
-    record Draft(ModelTopic topic, int partition, List<ModelMessage> messages, Due due) {
+    record Draft(ModelTopic topic, int partition, List<ModelMessage> messages, Due due, Compression codec) {
         RecordBatch batch() {
-            return RecordBatch.of(messages.stream().map(Publishers::toRecord).toList());
+            BatchBuilder builder = new BatchBuilder(codec);
+            messages.forEach(message -> builder.add(toRecord(message)));
+            return builder.build();
         }
 
         void setPresence(Presence presence) {
@@ -65,19 +76,41 @@ final class Publishers {
         int partition = scenario.random.nextInt(topic.partitions());
         List<ModelMessage> messages = new ArrayList<>();
         while (messages.size() < count) {
-            boolean hasKey = count < MANY_MESSAGES && scenario.chance(20);
-            var content = new ModelMessage.Content(
-                    world.nextId(),
-                    bytes,
-                    hasKey ? Optional.of(scenario.oneOf("a", "b", "c")) : Optional.empty(),
-                    scenario.chance(60),
-                    scenario.uses(Feature.EXPIRY, 15) ? 3_000 : TopicRules.UNLIMITED);
-            messages.add(topic.add(partition, content, delayMillis));
+            messages.add(topic.add(partition, anyContent(topic, count, bytes), delayMillis));
         }
-        return new Draft(topic, partition, messages, new Due.After(Duration.ofMillis(delayMillis)));
+        // The broker sees the create times in a compressed batch only if the topic is compacted.
+        Compression codec =
+                topic.rules().compaction().isPresent() && scenario.chance(30) ? Compression.LZ4 : Compression.NONE;
+        return new Draft(topic, partition, messages, new Due.After(Duration.ofMillis(delayMillis)), codec);
     }
 
-    private static Record toRecord(ModelMessage message) {
+    private ModelMessage.Content anyContent(ModelTopic topic, int count, int bytes) {
+        int id = world.nextId();
+        Optional<String> key;
+        if (topic.isCompactable()) {
+            // A key of its own lets a message survive between removed ones. Without a key, it may be refused.
+            key = scenario.chance(97)
+                    ? Optional.of(scenario.oneOf("a", "a", "b", "c", "d", "k" + id))
+                    : Optional.empty();
+        } else {
+            key = count < MANY_MESSAGES && scenario.chance(20)
+                    ? Optional.of(scenario.oneOf("a", "b", "c"))
+                    : Optional.empty();
+        }
+        boolean isTombstone = topic.isCompactable() ? scenario.chance(25) : scenario.uses(Feature.KAFKA, 5);
+        return new ModelMessage.Content(
+                id,
+                isTombstone ? 0 : bytes,
+                key,
+                scenario.chance(60),
+                !topic.isCompactable() && scenario.uses(Feature.EXPIRY, 15) ? 3_000 : TopicRules.UNLIMITED,
+                scenario.uses(Feature.KAFKA, 50)
+                        ? OptionalLong.of(world.clock.millis() + scenario.random.nextInt(-100_000, 100_000))
+                        : OptionalLong.empty(),
+                isTombstone);
+    }
+
+    static Record toRecord(ModelMessage message) {
         ModelMessage.Content content = message.content();
         List<Record.Header> headers = new ArrayList<>();
         if (content.isRed()) {
@@ -86,11 +119,21 @@ final class Publishers {
         if (content.ttlMillis() != TopicRules.UNLIMITED) {
             headers.add(new Record.Header("mq.ttl", Long.toString(content.ttlMillis())));
         }
-        return new Record(content.key().map(Records::bytes), Records.bytes(content.payload()), headers);
+        if (content.isTombstone()) {
+            headers.add(new Record.Header(TOMBSTONE_HEADER, content.payload()));
+        }
+        return new Record(
+                content.key().map(Records::bytes),
+                Records.bytes(content.isTombstone() ? "" : content.payload()),
+                headers,
+                content.createTimeMillis(),
+                content.isTombstone());
     }
 
     static String payloadOf(Record record) {
-        return new String(Records.content(record.payload()), StandardCharsets.UTF_8);
+        return record.isTombstone()
+                ? record.lastHeaderValue(TOMBSTONE_HEADER)
+                : new String(Records.content(record.payload()), StandardCharsets.UTF_8);
     }
 
     void publish() {
@@ -127,9 +170,41 @@ final class Publishers {
         draft.setPresence(first);
     }
 
+    /** Sends one batch twice as a Kafka producer, which may begin at any sequence number. */
+    void publishFromKafka() {
+        Draft draft = draft(2, 100, 0);
+        long producer = world.nextId();
+        int sequence = scenario.oneOf(0, 7, Integer.MAX_VALUE);
+        Presence first = Presence.ABSENT;
+        for (int attempt = 0; attempt < 2; attempt++) {
+            RecordBatch batch = draft.batch();
+            batch.stampProducer(producer, 0, sequence);
+            Presence told = send(
+                    draft,
+                    batch,
+                    broker -> broker.batchPublisher()
+                            .publishFromKafka(
+                                    broker.topics().describe(draft.topic.name()).topic(), draft.partition, batch));
+            first = Collections.min(List.of(first, told));
+        }
+        draft.setPresence(first);
+    }
+
     private Presence send(Draft draft, RecordBatch batch) {
-        Reply<Published> reply = world.machine.call(broker -> broker.batchPublisher()
-                .publish(draft.topic.name(), OptionalInt.of(draft.partition), batch, Optional.empty(), draft.due));
+        return send(
+                draft,
+                batch,
+                broker -> broker.batchPublisher()
+                        .publish(
+                                draft.topic.name(),
+                                OptionalInt.of(draft.partition),
+                                batch,
+                                Optional.empty(),
+                                draft.due));
+    }
+
+    private Presence send(Draft draft, RecordBatch batch, Function<Broker, CompletableFuture<Published>> request) {
+        Reply<Published> reply = world.machine.call(request);
         draft.setPresence(reply.presence());
         if (reply.isOk() && reply.value().scheduleId().isPresent()) {
             cancellations.push(() -> cancel(draft, reply.value().scheduleId().get()));
@@ -137,6 +212,9 @@ final class Publishers {
             long offset = reply.value().offset();
             for (ModelMessage message : draft.messages) {
                 message.seenAt(offset++);
+                if (!reply.value().isDuplicate()) {
+                    message.seenWithTime(reply.value().appendTime().toEpochMilli());
+                }
             }
         }
         world.log("publish " + draft + ", " + batch.sizeInBytes() + " bytes: " + reply);

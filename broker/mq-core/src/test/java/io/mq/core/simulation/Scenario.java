@@ -57,6 +57,7 @@ final class Scenario {
         settings.put("mq.checkpoint.interval", oneOf("300ms", "1s", "5s"));
         settings.put("mq.retention.interval", oneOf("250ms", "1s"));
         settings.put("mq.storage.scrub-interval", oneOf("3s", "20s"));
+        settings.put("mq.storage.compaction-bytes-per-second", oneOf("16KiB", "1MiB"));
         settings.put("mq.storage.open-files-max", oneOf("16", "1000"));
         settings.put("mq.storage.tier-cache-bytes", oneOf("20KiB", "1MiB"));
         settings.put("mq.delivery.tail-bytes-max", oneOf("0", "8KiB"));

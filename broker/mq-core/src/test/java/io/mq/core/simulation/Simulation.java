@@ -24,6 +24,7 @@ public final class Simulation {
     private final QueueWorkers workers;
     private final LogReaders readers;
     private final TransactionClients transactions;
+    private final KafkaCoordinator coordinator;
     private final Administrator administrator;
     private final Backups backups;
     private final Disasters disasters;
@@ -38,12 +39,14 @@ public final class Simulation {
         workers = new QueueWorkers(world);
         readers = new LogReaders(world);
         transactions = new TransactionClients(world, publishers, workers);
+        coordinator = new KafkaCoordinator(world);
         administrator = new Administrator(world);
         backups = new Backups(world);
         disasters = new Disasters(world, backups, administrator, () -> {
             publishers.restart();
             workers.restart();
             transactions.restart();
+            coordinator.restart();
         });
     }
 
@@ -94,6 +97,9 @@ public final class Simulation {
         add(20, () -> world.sleep(scenario.oneOf(5, 100, 300, 1_000, 2_500)));
         add(4, onTopic(readers::fetch));
         add(3, publishers::publishIdempotently, Feature.IDEMPOTENT_PRODUCERS);
+        add(3, publishers::publishFromKafka, Feature.KAFKA);
+        add(3, onTopic(coordinator::work), Feature.KAFKA);
+        add(3, onTopic(readers::readAll), Feature.COMPACTION);
         add(1, publishers::scheduleMany, Feature.DELAY, Feature.LARGE_BATCHES);
         add(2, publishers::cancelScheduled, Feature.DELAY);
         add(6, onGroup(false, group -> readers.consume(group, scenario.oneOf(2, 20), 100)), Feature.LOG_GROUPS);

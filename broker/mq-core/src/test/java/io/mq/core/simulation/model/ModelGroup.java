@@ -141,7 +141,11 @@ public final class ModelGroup {
     }
 
     private boolean mayBeSkipped(ModelMessage message) {
-        return !accepts(message) || message.mayBeExpired || message.mayBeDestroyed || status(message).mayBeDropped;
+        return !accepts(message)
+                || message.mayBeExpired
+                || message.mayBeCompacted
+                || message.mayBeDestroyed
+                || status(message).mayBeDropped;
     }
 
     boolean mayHaveFinished(ModelMessage message) {

@@ -1,6 +1,7 @@
 package io.mq.core.simulation.model;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** One published message. Its {@code mayBe} flags are permissions, which are never withdrawn. */
 public final class ModelMessage {
@@ -15,7 +16,15 @@ public final class ModelMessage {
     }
 
     /** @param isRed whether the message passes the filter of a filtered group */
-    public record Content(int id, int bytes, Optional<String> key, boolean isRed, long ttlMillis) {
+    public record Content(
+            int id,
+            int bytes,
+            Optional<String> key,
+            boolean isRed,
+            long ttlMillis,
+            OptionalLong createTimeMillis,
+            boolean isTombstone) {
+        /** Identifies the message. A tombstone has this text in a header. */
         public String payload() {
             String prefix = id + ":";
             return prefix + Character.toString('a' + id % 26).repeat(bytes);
@@ -39,6 +48,12 @@ public final class ModelMessage {
 
     long appendMillisMin;
 
+    /** The earliest time that the clock has shown since the message may have been appended. */
+    long clockMillisMin;
+
+    /** The append time at {@link #offset}, if a client has seen it. */
+    private OptionalLong appendMillis = OptionalLong.empty();
+
     /** The shortest time to live that has applied. A queue keeps it even if the topic's setting changes. */
     long ttlMillisMin;
 
@@ -47,6 +62,10 @@ public final class ModelMessage {
     boolean mayBeEvicted;
     boolean mayBeExpired;
     boolean mayBeDuplicated;
+    boolean mayBeCompacted;
+
+    /** The message is a tombstone that compaction may have removed without a later message of its key. */
+    boolean mayBePurged;
 
     /** A fault has hit some copy. */
     boolean mayBeDamaged;
@@ -61,6 +80,7 @@ public final class ModelMessage {
         this.ttlMillisMin = content.ttlMillis;
         this.isScheduled = delayMillis > 0;
         this.appendMillisMin = topic.clock.millis() + delayMillis;
+        this.clockMillisMin = appendMillisMin;
     }
 
     public void joinTransaction() {
@@ -98,6 +118,14 @@ public final class ModelMessage {
         }
     }
 
+    /** Records the append time that mq has reported with the offset. */
+    public void seenWithTime(long millis) {
+        if (offset != NO_OFFSET && !mayBeDuplicated) {
+            Violation.require(appendMillis.orElse(millis) == millis, "an append time has changed", this);
+            appendMillis = OptionalLong.of(millis);
+        }
+    }
+
     boolean isDue() {
         return !isScheduled || topic.clock.millis() >= appendMillisMin;
     }
@@ -106,11 +134,12 @@ public final class ModelMessage {
         topic.log(partition).remove(offset);
         offset = NO_OFFSET;
         offsetMin = 0;
+        appendMillis = OptionalLong.empty();
     }
 
     /** Returns whether the message was acknowledged, and no rule allows its deletion. */
     public boolean isRetained() {
-        return presence == Presence.ACKNOWLEDGED && !mayBeDeleted;
+        return presence == Presence.ACKNOWLEDGED && !mayBeDeleted && !mayBeCompacted;
     }
 
     public boolean mayBeExpired() {

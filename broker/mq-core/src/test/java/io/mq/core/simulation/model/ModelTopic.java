@@ -19,6 +19,7 @@ public final class ModelTopic {
     final ModelClock clock;
     private final String name;
     private final long createdStamp;
+    private final boolean isCompactable;
     private final Map<Integer, ModelMessage> messages = new LinkedHashMap<>();
     private final List<NavigableMap<Long, ModelMessage>> logs = new ArrayList<>();
     private final List<ModelGroup> groups = new ArrayList<>();
@@ -29,7 +30,9 @@ public final class ModelTopic {
     private TopicRules rules;
     private int id;
 
-    public ModelTopic(ModelClock clock, String name, int id, int partitions, TopicRules rules) {
+    /** @param isCompactable whether the topic may be compacted at some time, and therefore has no conflicting feature */
+    public ModelTopic(ModelClock clock, String name, int id, int partitions, boolean isCompactable, TopicRules rules) {
+        this.isCompactable = isCompactable;
         this.clock = clock;
         this.name = name;
         this.id = id;
@@ -73,6 +76,9 @@ public final class ModelTopic {
             if (message.offset == ModelMessage.NO_OFFSET && (message.mayBeAppended || !message.isScheduled)) {
                 message.appendMillisMin = Math.min(message.appendMillisMin, clock.millis());
             }
+            if (message.mayBeAppended) {
+                message.clockMillisMin = Math.min(message.clockMillisMin, clock.millis());
+            }
         }
         rulesUntil.forEach((possible, until) -> {
             if (until == Long.MAX_VALUE) {
@@ -82,6 +88,10 @@ public final class ModelTopic {
     }
 
     private void apply(TopicRules applied) {
+        applied.compaction().ifPresent(new ModelCompaction(this)::apply);
+        if (!applied.hasRetention()) {
+            return;
+        }
         long[] surplusBefore = IntStream.range(0, partitions())
                 .mapToLong(partition -> surplusBefore(partition, applied.retentionBytes()))
                 .toArray();
@@ -290,6 +300,10 @@ public final class ModelTopic {
 
     public int partitions() {
         return logs.size();
+    }
+
+    public boolean isCompactable() {
+        return isCompactable;
     }
 
     public TopicRules rules() {

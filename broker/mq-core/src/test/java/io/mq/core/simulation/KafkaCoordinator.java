@@ -1,0 +1,118 @@
+package io.mq.core.simulation;
+
+import io.mq.batch.Records;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.message.PartitionId;
+import io.mq.core.simulation.model.ModelTopic;
+import io.mq.core.simulation.model.Violation;
+import io.mq.core.state.group.GroupOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The Kafka listener's coordinator of one group. A confirmed write must last until the next one, and a deposed
+ * coordinator must change nothing.
+ */
+final class KafkaCoordinator {
+    private static final String GROUP = "kafka";
+
+    private final World world;
+    private final Scenario scenario;
+
+    /** For each partition and for the membership: the last confirmed value, and the later ones that are in doubt. */
+    private final Map<Object, List<Long>> possible = new HashMap<>();
+
+    private CoordinatorEpoch current;
+    private CoordinatorEpoch deposed;
+
+    KafkaCoordinator(World world) {
+        this.world = world;
+        this.scenario = world.scenario;
+    }
+
+    void work(ModelTopic topic) {
+        if (current == null || scenario.chance(20)) {
+            elect();
+        }
+        if (current == null) {
+            return;
+        }
+        PartitionId partition = new PartitionId(topic.id(), scenario.random.nextInt(topic.partitions()));
+        check(
+                partition,
+                world.machine.ask(broker ->
+                        broker.groups().kafka().offset(GROUP, partition).map(GroupOffset::offset)));
+        check(
+                GROUP,
+                world.machine.ask(broker -> broker.groups().kafka().records(current.shard()).stream()
+                        .map(MembershipRecord::position)
+                        .findAny()));
+        setOffset(partition);
+        writeMembership();
+    }
+
+    private void elect() {
+        world.call(
+                        "elect a Kafka coordinator",
+                        broker -> broker.groups()
+                                .kafka()
+                                .elect(broker.groups().kafka().shardOf(GROUP)))
+                .toOptional()
+                .ifPresent(elected -> {
+                    deposed = current;
+                    current = elected;
+                });
+    }
+
+    private void check(Object key, Reply<Optional<Long>> stored) {
+        if (stored.isOk() && possible.containsKey(key)) {
+            Violation.require(
+                    possible.get(key).contains(stored.value().orElse(-1L)),
+                    "a Kafka coordinator's write is lost",
+                    key + ": " + stored.value() + " instead of " + possible.get(key));
+        }
+    }
+
+    /** The offset may move backward or beyond the end, and -1 deletes it. */
+    private void setOffset(PartitionId partition) {
+        long offset = scenario.random.nextLong(-1, 20);
+        var reply = world.call(
+                "set the Kafka offset of " + partition + " to " + offset,
+                broker -> broker.groups()
+                        .kafka()
+                        .setOffsets(current, GROUP, List.of(new Offset(partition, offset, "")), true));
+        written(partition, offset, reply.isOk() && reply.value().isEmpty());
+    }
+
+    private void writeMembership() {
+        boolean isDeposed = deposed != null && scenario.chance(30);
+        var record = new MembershipRecord(GROUP, world.nextId(), Records.bytes("members"));
+        Reply<?> reply = world.call(
+                "write Kafka membership " + record.position(),
+                broker -> broker.groups().kafka().write(isDeposed ? deposed : current, List.of(record)));
+        if (isDeposed) {
+            Violation.require(!reply.isOk(), "a deposed Kafka coordinator has written", deposed);
+        } else {
+            written(GROUP, record.position(), reply.isOk());
+        }
+    }
+
+    private void written(Object key, long value, boolean isConfirmed) {
+        if (isConfirmed) {
+            possible.put(key, new ArrayList<>());
+        }
+        Optional.ofNullable(possible.get(key)).ifPresent(values -> values.add(value));
+    }
+
+    /** Forgets everything, because a restored node may have an older state. */
+    void restart() {
+        possible.clear();
+        current = null;
+        deposed = null;
+    }
+}
