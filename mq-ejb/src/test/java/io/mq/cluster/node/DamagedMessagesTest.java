@@ -4,19 +4,28 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
+import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.checkpoint.DamagedOffsets;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +128,68 @@ class DamagedMessagesTest {
             assertThat(cluster.node("n1").broker().status().hasRepairableDamage())
                     .isTrue();
         }
+    }
+
+    /** Each node encrypts the survivors with its own nonces, so no two have the same version of the segment. */
+    @Test
+    @Tag("slow")
+    void cleanedSegmentIsRebuiltFromAReplicaWithAnotherVersion() throws IOException {
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
+            cluster.set("mq.upgrade-delay", "0s");
+            cluster.set("mq.encryption.master-key", "5a".repeat(32));
+            cluster.set("mq.retention.interval", "100ms");
+            cluster.set("mq.checkpoint.interval", "200ms");
+            cluster.start("n1", directory.resolve("n1"));
+            cluster.start("n2", directory.resolve("n2"));
+            await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
+            TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> cluster.leader()
+                                    .broker()
+                                    .topics()
+                                    .create("orders", 1, compacted)
+                                    .join()
+                            != null);
+            for (String key : List.of("a", "b", "a", "c", "b")) {
+                Record record =
+                        new Record(Optional.of(StandardCharsets.UTF_8.encode(key)), ByteBuffer.allocate(9), List.of());
+                cluster.leader()
+                        .broker()
+                        .publisher()
+                        .publish(new PublishRequest("orders", OptionalInt.of(0), record, false, Optional.empty()))
+                        .join();
+            }
+            cluster.leader()
+                    .broker()
+                    .topics()
+                    .alter(
+                            "orders",
+                            0,
+                            TopicConfig.DEFAULTS.with(TopicSetting.COMPACTION_LAG_MAX, Duration.ofSeconds(1)))
+                    .join();
+            awaitOffsets(cluster, "n1", 2L, 3L, 4L);
+            awaitOffsets(cluster, "n2", 2L, 3L, 4L);
+
+            flipByteOf(file(directory.resolve("n2/shards"), ".*orders.*-1-.*[.]log"), RecordBatch.HEADER_BYTES);
+
+            BrokerStatus status = cluster.node("n2").broker().status();
+            await().atMost(SOON).until(() -> status.repairedSegments() == 1 && status.corruptionCount() == 0);
+            awaitOffsets(cluster, "n2", 2L, 3L, 4L);
+        }
+    }
+
+    private static void awaitOffsets(LocalCluster cluster, String nodeId, Long... offsets) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(cluster.node(nodeId)
+                                .broker()
+                                .reader()
+                                .fetch("orders", 0, 0, 10, 1 << 20, Duration.ZERO)
+                                .join()
+                                .messages())
+                        .extracting(Fetched.Message::offset)
+                        .containsExactly(offsets));
     }
 
     private static void awaitOffer(LocalCluster cluster, List<DamagedOffsets> ranges) {

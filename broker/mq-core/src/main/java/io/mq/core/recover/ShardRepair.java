@@ -16,6 +16,8 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.ShardState;
+import io.mq.core.state.compaction.CompactionState;
+import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
@@ -274,6 +276,18 @@ final class ShardRepair {
             rows.clear();
             results.values().forEach(result -> result.tiered().forEach(object -> rows.put(object.place(), object)));
         });
+        // The row may be lost, but it is what keeps queue groups and tiering away from a compacted log.
+        shard.edit(
+                Compactions.TABLE,
+                rows -> results.forEach((log, result) -> {
+                    long cleanedEnd = logs.get(log).versions().cleanedEnd();
+                    if (cleanedEnd > 0) {
+                        rows.putIfAbsent(
+                                log,
+                                new CompactionState(
+                                        Math.min(cleanedEnd, result.state().end()), 0, 0, 0));
+                    }
+                }));
         shard.edit(FeatureLevel.NUMBERS, rows -> LogGap.replaceAll(rows, gaps()));
         shard.edit(
                 Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));

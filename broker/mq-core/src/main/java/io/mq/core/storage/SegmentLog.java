@@ -191,12 +191,12 @@ public final class SegmentLog {
     }
 
     /**
-     * Appends a batch, and writes its base offset and leader epoch into its header. The batch stays in memory,
+     * Appends a batch, and writes its base offset into its header. The batch stays in memory,
      * invisible to readers, until {@link #reveal()} is called.
      *
      * @return the offset of the batch's first record
      */
-    public long append(RecordBatch batch, int leaderEpoch) throws IOException {
+    public long append(RecordBatch batch) throws IOException {
         LogSegment active = segmentFor(batch.sizeInBytes());
         long baseOffset = appended;
         if (batch.declaresNoTtl()) {
@@ -211,6 +211,11 @@ public final class SegmentLog {
         maxTimeMillis = Math.max(maxTimeMillis, batch.appendTimeMillis());
         appended = batch.nextOffset();
         return baseOffset;
+    }
+
+    /** Appends a batch. The leader epoch is not stored. */
+    public long append(RecordBatch batch, int leaderEpoch) throws IOException {
+        return append(batch);
     }
 
     /** Returns the segment for a batch of this size, rolling to a new segment if the batch does not fit. */

@@ -42,6 +42,7 @@ import io.mq.core.queue.Trims;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.access.AccessState;
+import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;
@@ -376,6 +377,7 @@ class OfflineRecoveryTest {
         recover();
 
         assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 7L, 9L);
+        assertThat(node.store().load().rows(Compactions.TABLE)).containsOnlyKeys(new PartitionId(1, 0));
     }
 
     @ParameterizedTest

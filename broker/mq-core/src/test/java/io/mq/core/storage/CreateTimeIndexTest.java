@@ -24,7 +24,7 @@ class CreateTimeIndexTest {
                 RecordBatch.of(List.of(Records.record("x".repeat(bytes)).withCreateTime(createTimeMillis)));
         batch.declareCreateTimes(createTimeMillis, true);
         batch.stampAppendTime(LogFixture.TIME);
-        fixture.log().append(batch, 0);
+        fixture.log().append(batch);
         bounds.add(batch.latestTimeMillis());
     }
 

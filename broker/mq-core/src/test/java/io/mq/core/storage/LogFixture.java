@@ -104,7 +104,7 @@ public final class LogFixture {
         RecordBatch batch =
                 RecordBatch.of(Stream.of(payloads).map(Records::record).toList());
         batch.stampAppendTime(timeMillis);
-        log.append(batch, 0);
+        log.append(batch);
     }
 
     /** Fsyncs the log, and returns the state that a checkpoint would save now. */

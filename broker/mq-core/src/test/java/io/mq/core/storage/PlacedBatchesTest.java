@@ -58,7 +58,7 @@ class PlacedBatchesTest {
 
     private static void replay(LogFixture found, List<RecordBatch> placed) throws IOException {
         for (RecordBatch batch : placed) {
-            found.log().append(found.log().readPlaced(header(batch)), 0);
+            found.log().append(found.log().readPlaced(header(batch)));
         }
         assertThat(found.log().reveal()).isTrue();
         found.log().completeRecovery();
@@ -207,7 +207,7 @@ class PlacedBatchesTest {
         SimulatedDisk disk = full.disk();
         LogFixture found = LogFixture.open(disk, checkpoint);
         for (RecordBatch batch : placed) {
-            found.log().append(found.log().readPlaced(header(batch)), 0);
+            found.log().append(found.log().readPlaced(header(batch)));
         }
         found.append(TIME, "x".repeat(3000));
         assertThat(found.log().reveal()).isFalse();

@@ -169,7 +169,7 @@ class SegmentCleaningTest {
             // The sparse batch has two more bytes, for the gap.
             if (carrier.sizeInBytes() + 2 - forged.sizeInBytes()
                     == written.log().state().activeBytes()) {
-                written.log().append(carrier, 0);
+                written.log().append(carrier);
                 break;
             }
         }

@@ -51,7 +51,7 @@ class TailCacheTest {
         LogFixture fixture = open(TEN_BATCHES);
         ByteBuffer batch = RecordBatch.of(List.of(Records.record("small"))).bytes();
         ByteBuffer block = ByteBuffer.allocate(1 << 20).put(batch).flip();
-        fixture.log().append(RecordBatch.wrap(block), 0);
+        fixture.log().append(RecordBatch.wrap(block));
         fixture.log().reveal();
 
         assertThat(readTail(fixture, 0, 1000).bytes().array()).hasSize(block.limit());

@@ -47,7 +47,7 @@ public class SegmentReadBenchmark {
         log = SegmentLog.open(
                 LogStorage.on(new NioDisk(), 100, 0), directory.resolve("log"), SEGMENT_BYTES, LogState.NEW);
         for (int i = 0; i < BATCHES; i++) {
-            log.append(Batches.batch(Compression.NONE), 0);
+            log.append(Batches.batch(Compression.NONE));
         }
         log.reveal();
         cursor = new LogCursor(0);

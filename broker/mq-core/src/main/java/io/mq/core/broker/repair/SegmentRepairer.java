@@ -6,6 +6,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.message.Place;
 import io.mq.core.objectstore.ObjectStore;
+import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DamagedSegment;
@@ -157,6 +158,11 @@ public final class SegmentRepairer implements CopySearch {
             throw new IOException("it needs %d bytes; free some disk space".formatted(damaged.missingBytes()));
         }
         replicas.ifPresent(others -> attempt.useReplicas(others, shard.number(), name.log()));
+        Optional<CompactionState> compaction = shard.state().compactions().find(name.log());
+        if (replicas.isPresent() && compaction.isPresent()) {
+            attempt.useOtherVersions(
+                    replicas.get(), shard, name.log(), compaction.get().horizon());
+        }
         store.ifPresent(attempt::useStore);
         if (!attempt.sources().isEmpty()) {
             LOG.log(
