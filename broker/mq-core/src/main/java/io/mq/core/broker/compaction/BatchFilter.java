@@ -4,6 +4,7 @@ import io.mq.batch.EncodedRecords;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.SparseBatchBuilder;
+import io.mq.core.memory.ReadPool;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.storage.SegmentRewrite;
 import java.io.IOException;
@@ -16,6 +17,9 @@ import java.util.function.Predicate;
  * loses all its records gives its offsets to the next one.
  */
 final class BatchFilter {
+
+    /** A larger batch is not rebuilt only to save the header of an empty one. */
+    private static final int ABSORBING_BYTES_MAX = 256 << 10;
 
     private final CleanedLog log;
     private final Predicate<OffsetRecord> isObsolete;
@@ -64,9 +68,16 @@ final class BatchFilter {
             kept.set(i, !isObsolete.test(new OffsetRecord(records.offsetAt(i), records.get(i))));
         }
         removed += records.size() - kept.cardinality();
-        if (gap == null && !kept.isEmpty() && kept.cardinality() == records.size()) {
+        int size = Math.max(stored.sizeInBytes(), stored.uncompressedSize());
+        boolean isIntact = !kept.isEmpty() && kept.cardinality() == records.size();
+        if (isIntact && (gap == null || size > ABSORBING_BYTES_MAX)) {
+            flush();
             write(stored);
             return;
+        }
+        if (ReadPool.isAdmitted()) {
+            // The new batch needs as many copies again as the one that was read.
+            ReadPool.admit(2L * size);
         }
         SparseBatchBuilder survivors = new SparseBatchBuilder(plain, (gap == null ? plain : gap).baseOffset());
         kept.stream().forEach(i -> survivors.add(records.offsetAt(i), records.get(i)));

@@ -14,6 +14,7 @@ import io.mq.core.command.log.AppendCommand;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.ReadPool;
 import io.mq.core.memory.Share;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.PartitionId;
@@ -341,14 +342,22 @@ class CleanerTest {
     }
 
     @Test
-    void backgroundTasksCompactAndRemoveTombstones() {
+    void backgroundTasksCompactLargeBatchesAndRemoveTombstones() {
         fixture.node
+                .set("mq.journal.file-bytes", "8MiB")
+                .set("mq.limits.message-bytes-max", "4MiB")
                 .set("mq.retention.interval", "100ms")
                 .set("mq.checkpoint.interval", "100ms")
-                .set("mq.storage.compaction-bytes-per-second", "1MiB");
+                .set("mq.storage.compaction-bytes-per-second", "1GiB");
         createWithDeletedKey();
+        String huge = "x".repeat(ReadPool.LARGE_BYTES);
+        fixture.publish(Compression.ZSTD, List.of(record("intact", huge)));
+        fixture.publish(Compression.ZSTD, List.of(record("kept", "3"), record("kept", huge)));
         fixture.alter(TopicSetting.TOMBSTONE_RETENTION, Duration.ZERO);
         fixture.pass(DAY);
-        await().atMost(Duration.ofMinutes(1)).until(fixture::offsets, List.of(3L)::equals);
+        await().atMost(Duration.ofMinutes(1)).until(fixture::offsets, List.of(4L, 6L)::equals);
+        fixture.assertMatchesModel();
+        MemoryAccount largeReads = fixture.node.broker().memory().account(Share.LARGE_READS);
+        await().until(() -> largeReads.used() == 0);
     }
 }

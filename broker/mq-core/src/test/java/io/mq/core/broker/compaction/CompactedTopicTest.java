@@ -19,6 +19,7 @@ import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.WorkRequest;
+import io.mq.core.state.store.RetentionHoldState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a compacted topic accepts. */
@@ -117,6 +119,15 @@ class CompactedTopicTest {
         WorkRequest request = new WorkRequest("t", "g", "w", "test", Optional.empty());
         assertRefused(() -> broker.queues().receive(request, 1, Duration.ZERO), "read it with a log group");
         assertThat(broker.knowsGroup("g")).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void retentionHoldDoesNotEndByItself() throws IOException {
+        publish(record("k", "v"), Due.NOW).join();
+        broker = fixture.restartWith(RetentionHoldState::withHold);
+        await().during(Duration.ofMillis(2500))
+                .until(() -> broker.retentionHold().warning().isPresent());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
@@ -8,8 +10,10 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.WorkRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-class TombstoneHorizonTest {
+class ClusterCompactionTest {
 
     private static final TopicConfig COMPACTED = TopicConfig.DEFAULTS
             .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT)
@@ -60,6 +64,54 @@ class TombstoneHorizonTest {
 
             cluster.start("n3", directory.resolve("n3"));
             nodes.forEach(id -> awaitKeys(cluster, id, "kept"));
+        }
+    }
+
+    @Test
+    void conflictsAreFoundInShardsOtherThanTheCatalog(@TempDir Path directory) throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(2, "n1")) {
+            cluster.set("mq.retention.interval", "200ms");
+            cluster.start("n1", directory);
+            Broker broker = cluster.node("n1").broker();
+            Topic topic = await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(
+                            () -> broker.topics()
+                                    .create("c", 1, TopicConfig.DEFAULTS)
+                                    .join()
+                                    .topic(),
+                            created -> true);
+            assertThat(topic.shardOf(0)).isOne();
+            WorkRequest worker = new WorkRequest("c", "g", "w", "test", Optional.empty());
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(
+                            () -> broker.queues()
+                                    .receive(worker, 1, Duration.ZERO)
+                                    .join(),
+                            leased -> true);
+            assertThatThrownBy(() -> broker.topics().alter("c", 0, COMPACTED).join())
+                    .hasMessageContaining("queue group 'g'");
+
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> broker.groups().delete("g").join(), deleted -> true);
+            broker.topics().alter("c", 0, COMPACTED).join();
+            publish(cluster, keyed("k"));
+            await().atMost(SOON)
+                    .until(() -> !cluster.node("n1")
+                            .clusterNode()
+                            .data(1)
+                            .state()
+                            .compactions()
+                            .all()
+                            .isEmpty());
+            broker.topics()
+                    .alter("c", 0, TopicConfig.DEFAULTS.withReset(TopicSetting.CLEANUP_POLICY))
+                    .join();
+            assertThatThrownBy(() ->
+                            broker.queues().receive(worker, 1, Duration.ZERO).join())
+                    .hasMessageContaining("was compacted");
         }
     }
 
