@@ -188,6 +188,9 @@ final class Coordinators implements AutoCloseable {
 
     @Override
     public void close() {
+        if (maintenance.isShutdown()) {
+            return;
+        }
         maintenance.execute(() -> {
             // From here on no coordinator can start.
             maintenance.shutdownNow();
