@@ -78,6 +78,9 @@ public final class Checkpointer {
 
     private volatile boolean isDiskFull;
 
+    /** The size of the rewritten files whose inputs an open snapshot still keeps. Guarded by {@code this}. */
+    private long duplicatedBytes;
+
     /** The number of snapshots opened so far, used to give each a unique number. Guarded by {@code this}. */
     private long snapshots;
 
@@ -233,21 +236,30 @@ public final class Checkpointer {
     /**
      * Replaces segments with their rewritten file. The old files are deleted once no snapshot is open.
      *
-     * @return false if nothing was replaced, also if the new file would overwrite one that a snapshot may be reading
+     * @return false if nothing was replaced, also if an open snapshot prevents it
      */
     public synchronized boolean tryReplace(SegmentRewrite finished) throws IOException {
-        if ((finished.overwritesInput() && hasOpenSnapshots()) || !finished.tryReplace()) {
+        if ((hasOpenSnapshots() && !mayKeepInputs(finished)) || !finished.tryReplace()) {
             return false;
         }
+        duplicatedBytes += finished.bytes();
         obsoleteFiles.add(finished.log());
         deleteObsoleteFiles();
         return true;
+    }
+
+    /** The files that wait for a snapshot to close may take half of the free space. */
+    private boolean mayKeepInputs(SegmentRewrite finished) throws IOException {
+        return !finished.overwritesInput()
+                && !isDiskFull
+                && duplicatedBytes + finished.bytes() <= directory.disk().usableBytes(directory.root());
     }
 
     /** Deletes nothing while an open snapshot may still need the files. */
     private void deleteObsoleteFiles() {
         if (transfers.isEmpty() && (backups.isEmpty() || isDiskFull)) {
             obsoleteFiles.deleteAll();
+            duplicatedBytes = 0;
         }
     }
 

@@ -26,10 +26,13 @@ final class StoredVersions {
 
     /** Includes the segments of which only the index is left. */
     static StoredVersions read(Disk disk, Path directory) throws IOException {
-        return new StoredVersions(SegmentVersion.withoutSuperseded(disk.list(directory).stream()
-                .flatMap(file ->
-                        Stream.concat(SegmentVersion.ofLog(file).stream(), SegmentVersion.ofIndex(file).stream()))
-                .toList()));
+        List<Path> files = disk.list(directory);
+        List<SegmentVersion> present = SegmentVersion.current(files);
+        List<SegmentVersion> indexed = files.stream()
+                .flatMap(file -> SegmentVersion.ofIndex(file).stream())
+                .toList();
+        return new StoredVersions(Stream.concat(present.stream(), SegmentVersion.missing(present, indexed).stream())
+                .toList());
     }
 
     /** Returns whether a copy of this version cannot bring a deleted key back. */

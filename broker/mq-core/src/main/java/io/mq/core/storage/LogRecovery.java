@@ -102,29 +102,22 @@ final class LogRecovery {
     private List<LogSegment> openComplete(List<SegmentVersion> found, List<SegmentVersion> withIndex)
             throws IOException {
         NavigableMap<Long, LogSegment> segments = new TreeMap<>();
-        for (SegmentVersion version : SegmentVersion.withoutSuperseded(found)) {
+        List<SegmentVersion> present = SegmentVersion.withoutSuperseded(found);
+        for (SegmentVersion version : present) {
             int size = Math.toIntExact(storage.disk().size(version.logIn(directory)));
             segments.put(version.baseOffset(), sealed(version, size));
         }
         List<SegmentVersion> named =
                 Stream.concat(found.stream(), withIndex.stream()).distinct().toList();
         if (named.stream().anyMatch(SegmentVersion::isCleaned)) {
-            addMissing(named, segments);
+            // In a compacted log, a repair needs to know the version of a missing segment.
+            SegmentVersion.missing(present, withIndex).stream()
+                    .filter(each ->
+                            each.baseOffset() < checkpoint.activeBase() && each.endOffset() <= checkpoint.activeBase())
+                    .forEach(each -> segments.put(each.baseOffset(), sealed(each, 0)));
             deleteOthers(named, segments);
         }
         return new ArrayList<>(segments.values());
-    }
-
-    /** Adds the segments of which only the index is left. In a compacted log, a repair needs to know their versions. */
-    private void addMissing(List<SegmentVersion> named, NavigableMap<Long, LogSegment> segments) {
-        for (SegmentVersion version : SegmentVersion.withoutSuperseded(named)) {
-            long end = Math.max(version.endOffset(), version.baseOffset() + 1);
-            // If an input is present, a crash has undone the rename of the indexed segment.
-            if (end <= checkpoint.activeBase()
-                    && segments.subMap(version.baseOffset(), end).isEmpty()) {
-                segments.put(version.baseOffset(), sealed(version, 0));
-            }
-        }
     }
 
     private void deleteOthers(List<SegmentVersion> named, Map<Long, LogSegment> segments) throws IOException {

@@ -95,6 +95,10 @@ public final class SegmentRewrite implements Closeable {
         return NumberedFile.hasSuffix(file, SUFFIX);
     }
 
+    public int bytes() {
+        return written;
+    }
+
     public SegmentLog log() {
         return log;
     }

@@ -7,12 +7,15 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Identifies the content of a segment file by its name. An <em>original</em> segment has the batches as they were
@@ -81,8 +84,26 @@ public record SegmentVersion(long baseOffset, long endOffset, long generation, l
                 files.stream().flatMap(file -> ofLog(file).stream()).toList());
     }
 
+    /**
+     * Returns the segments of which only the index is left. An index whose offsets have another file does not count,
+     * because that file is the only copy.
+     *
+     * @param present the versions that have a file and are not superseded
+     */
+    public static List<SegmentVersion> missing(List<SegmentVersion> present, List<SegmentVersion> indexed) {
+        NavigableSet<Long> bases =
+                present.stream().map(SegmentVersion::baseOffset).collect(Collectors.toCollection(TreeSet::new));
+        return withoutSuperseded(Stream.concat(present.stream(), indexed.stream())
+                        .distinct()
+                        .toList())
+                .stream()
+                .filter(each -> bases.subSet(each.baseOffset, Math.max(each.endOffset, each.baseOffset + 1))
+                        .isEmpty())
+                .toList();
+    }
+
     /** Keeps the order of the versions. */
-    public static List<SegmentVersion> withoutSuperseded(List<SegmentVersion> versions) {
+    static List<SegmentVersion> withoutSuperseded(List<SegmentVersion> versions) {
         NavigableMap<Long, List<SegmentVersion>> byBase = versions.stream()
                 .collect(Collectors.groupingBy(SegmentVersion::baseOffset, TreeMap::new, Collectors.toList()));
         Set<SegmentVersion> superseded = new HashSet<>();

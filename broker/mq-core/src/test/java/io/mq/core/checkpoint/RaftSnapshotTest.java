@@ -35,12 +35,14 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.CleaningPass;
 import io.mq.core.storage.Cleanings;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.PlainSegmentRewrite;
 import io.mq.core.storage.Scrubber;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentRewrite;
 import io.mq.core.storage.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -510,6 +512,20 @@ class RaftSnapshotTest {
 
         assertThat(received()).hasSize(60);
         assertThat(sender.segments()).hasSize(before.size() - 1).doesNotContain(before.get(0), before.get(1));
+    }
+
+    @Test
+    void filesThatAnOpenSnapshotKeepsDoNotFillTheDisk() throws IOException {
+        CleaningPass pass = sender.fixture.log(topic.partition(0)).beginCleaning();
+        Checkpointer checkpointer = sender.fixture.data().checkpointer();
+        try (SegmentRewrite rewrite = Cleanings.rewrite(pass, 0, 60, offset -> true)) {
+            OutgoingSnapshot snapshot = open();
+            sender.disk.setCapacity(sender.disk.usedBytes() + rewrite.bytes() - 1);
+            assertThat(checkpointer.tryReplace(rewrite)).isFalse();
+
+            snapshot.close();
+            assertThat(checkpointer.tryReplace(rewrite)).isTrue();
+        }
     }
 
     @Test

@@ -56,6 +56,8 @@ import io.mq.core.storage.Cleanings;
 import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogInspection;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.SegmentRewrite;
+import io.mq.core.storage.SegmentVersion;
 import io.mq.core.storage.ShardDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -359,6 +361,20 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).doesNotContain("copied from the journal");
         assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 6L, 7L, 8L, 9L, 10L);
+    }
+
+    @Test
+    void inputsOfALostCleanedSegmentAreKept() throws IOException {
+        start();
+        publishFourSegments();
+        restart();
+        try (SegmentRewrite rewrite = Cleanings.rewrite(stoppedLog().beginCleaning(), 0, 6, offset -> offset == 5)) {
+            assertThat(rewrite.tryReplace()).isTrue();
+        }
+        disk.lose(SegmentVersion.current(disk.list(ORDERS)).get(0).logIn(ORDERS));
+        crash(Survival.EVERYTHING);
+
+        assertThat(recover()).contains("11 messages, offsets 0-10");
     }
 
     @Test
