@@ -12,6 +12,9 @@ import io.mq.batch.Records;
 import io.mq.batch.Seeds;
 import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.kafka.OffsetsOutput;
+import io.mq.core.broker.kafka.PartitionFetch;
+import io.mq.core.broker.kafka.TimedOffset;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
@@ -202,6 +205,29 @@ class SparseReadingTest {
                     page = pages.from(log, page.get(page.size() - 1).offset + 1);
                 }
                 assertThat(read).as("%s from %d", log.name, start).isEqualTo(log.from(start));
+            }
+        }
+    }
+
+    @Test
+    void kafkaFetchAndTimeLookupFindEverySurvivor() {
+        assertPagesMatchModel((log, offset) -> {
+            PartitionFetch partition = new PartitionFetch(log.name, 0, offset, 1 << (10 + log.random.nextInt(10)));
+            broker.kafkaLogs()
+                    .fetch(OffsetsOutput.request(Duration.ZERO, partition), new OffsetsOutput())
+                    .join();
+            return OffsetsOutput.offsets(partition).stream()
+                    .map(log.messages::get)
+                    .toList();
+        });
+        for (Log log : LOGS) {
+            for (long start : log.starts()) {
+                long time = log.from(start).get(0).timeMillis;
+                assertThat(broker.kafkaLogs().findFirstAt(log.name, 0, time).join())
+                        .isEqualTo(log.from(0).stream()
+                                .filter(message -> message.timeMillis >= time)
+                                .findFirst()
+                                .map(message -> new TimedOffset(message.offset, time)));
             }
         }
     }

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 
 /** Injects faults, and tells the model what they have destroyed. */
 final class Faults {
+    private static final Duration REWRITE_WAIT = Duration.ofSeconds(2);
+
     private final World world;
     private final Scenario scenario;
     private final Machine machine;
@@ -32,6 +34,18 @@ final class Faults {
         }
         // This cut hits an operation in progress, which may be the restart.
         machine.cutPowerAfter(scenario.random.nextInt(60));
+    }
+
+    /** A pass is so short that a fault at a random time would rarely hit it. */
+    void cutPowerDuringCompaction() {
+        int diskOperations = scenario.random.nextInt(25);
+        machine.awaitRewrite(REWRITE_WAIT, () -> machine.cutPowerAfter(diskOperations));
+        world.sleep(20);
+    }
+
+    /** Returns in the middle of a pass, so that the next operations overlap with it. */
+    void awaitCompaction() {
+        machine.awaitRewrite(REWRITE_WAIT, () -> {});
     }
 
     void deposeLeader() {

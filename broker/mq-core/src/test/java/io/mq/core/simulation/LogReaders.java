@@ -154,12 +154,13 @@ record LogReaders(World world) {
 
     /** Returns all messages of a topic that can be read now, and checks what compaction has left. */
     Set<ModelMessage> readAll(ModelTopic topic) {
+        long startMillis = world.clock.millis();
         Replay replay = replay(topic.name());
         Set<ModelMessage> read =
                 replay.received.stream().map(each -> each.checkIn(topic)).collect(Collectors.toSet());
         if (replay.isComplete && topic.isCompactable()) {
             world.applyRules();
-            new ModelCompaction(topic).checkReplay(read, replay.ends);
+            new ModelCompaction(topic).checkReplay(read, replay.ends, startMillis);
         }
         return read;
     }

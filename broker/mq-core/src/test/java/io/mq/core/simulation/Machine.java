@@ -54,6 +54,9 @@ final class Machine {
     /** The number of disk operations before the power fails, or negative if it does not. */
     private int powerCutCountdown = -1;
 
+    /** Runs at the next disk operation on a rewritten segment. Null if no such fault is planned. */
+    private Runnable rewriteFault;
+
     /** The journal has every command that was written after this {@linkplain ModelClock#stamp stamp}. */
     private long journalStamp;
 
@@ -76,6 +79,11 @@ final class Machine {
         disk.setCapacity(capacity);
         disk.setHook((operation, path) -> {
             scheduler.requireAlive();
+            if (rewriteFault != null && path.toString().endsWith(".rewritten")) {
+                Runnable fault = rewriteFault;
+                rewriteFault = null;
+                fault.run();
+            }
             if (powerCutCountdown-- == 0) {
                 scheduler.trace().add("    before " + operation + " " + path);
                 cutPower();
@@ -143,6 +151,13 @@ final class Machine {
     /** @param diskOperations negative to cancel a planned power cut */
     void cutPowerAfter(int diskOperations) {
         powerCutCountdown = diskOperations;
+    }
+
+    /** Lets time pass, and injects a fault if the rewrite of a segment begins or continues meanwhile. */
+    void awaitRewrite(Duration timeMax, Runnable fault) {
+        rewriteFault = fault;
+        scheduler.await(() -> rewriteFault == null, timeMax.toNanos());
+        rewriteFault = null;
     }
 
     /** Deposes a shard's leader, whose next proposal has an unknown outcome. */

@@ -132,6 +132,8 @@ public final class Simulation {
     private void addFaults() {
         Faults faults = new Faults(world, backups);
         add(2, faults::cutPower, Feature.POWER_CUTS);
+        add(2, faults::cutPowerDuringCompaction, Feature.POWER_CUTS, Feature.COMPACTION);
+        add(4, faults::awaitCompaction, Feature.COMPACTION);
         add(2, faults::deposeLeader, Feature.SHARDS);
         add(3, faults::fillOrFreeDisk, Feature.FULL_DISK);
         add(2, faults::fillOrFreeStore, Feature.FULL_STORE);

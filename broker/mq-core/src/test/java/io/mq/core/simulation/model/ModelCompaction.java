@@ -60,7 +60,8 @@ public record ModelCompaction(ModelTopic topic) {
      * @param read the result of reading the whole topic without an error
      * @param ends each partition's end before the read. On a full disk, acknowledged messages may lie beyond it
      */
-    public void checkReplay(Set<ModelMessage> read, List<Long> ends) {
+    public void checkReplay(Set<ModelMessage> read, List<Long> ends, long startMillis) {
+        read.forEach(message -> message.replayedMillis = startMillis);
         for (List<ModelMessage> history : histories()) {
             Optional<ModelMessage> value = history.stream()
                     .filter(read::contains)
@@ -79,7 +80,21 @@ public record ModelCompaction(ModelTopic topic) {
                         missing.mayBeDestroyed || mayBeRemoved(missing, history, read),
                         "compaction removed a message without a rule",
                         missing);
+                if (!missing.mayBeDestroyed && history.stream().noneMatch(other -> mayFollow(other, missing))) {
+                    checkReadersHadTime(missing, history);
+                }
             }
+        }
+    }
+
+    /** Whoever has read a key's value has the tombstone retention in which to read on to its deletion. */
+    private void checkReadersHadTime(ModelMessage tombstone, List<ModelMessage> history) {
+        for (ModelMessage value : history) {
+            long age = topic.clock.millis() - value.replayedMillis + CLOCK_SLACK_MILLIS;
+            Violation.require(
+                    value.equals(tombstone) || age >= topic.tombstoneMillisMin(),
+                    "a tombstone was removed too soon after its value",
+                    tombstone + " after " + value);
         }
     }
 

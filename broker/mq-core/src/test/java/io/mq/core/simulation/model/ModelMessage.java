@@ -51,6 +51,9 @@ public final class ModelMessage {
     /** The earliest time that the clock has shown since the message may have been appended. */
     long clockMillisMin;
 
+    /** The latest time at which a reader of the whole topic got the message. */
+    long replayedMillis;
+
     /** The append time at {@link #offset}, if a client has seen it. */
     private OptionalLong appendMillis = OptionalLong.empty();
 

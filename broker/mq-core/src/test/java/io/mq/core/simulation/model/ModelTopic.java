@@ -78,6 +78,7 @@ public final class ModelTopic {
             }
             if (message.mayBeAppended) {
                 message.clockMillisMin = Math.min(message.clockMillisMin, clock.millis());
+                message.replayedMillis = Math.min(message.replayedMillis, clock.millis());
             }
         }
         rulesUntil.forEach((possible, until) -> {
@@ -262,6 +263,14 @@ public final class ModelTopic {
             groups.forEach(group -> group.mayHaveDropped(message));
         }
         messagesOf(partition).forEach(message -> message.offsetMin = Math.min(message.offsetMin, end));
+    }
+
+    /** Returns the shortest tombstone retention that has ever been set. */
+    long tombstoneMillisMin() {
+        return rulesUntil.keySet().stream()
+                .flatMap(each -> each.compaction().stream())
+                .mapToLong(TopicRules.Compaction::tombstoneMillis)
+                .reduce(TopicRules.UNLIMITED, Math::min);
     }
 
     private boolean wasEverTiered() {
