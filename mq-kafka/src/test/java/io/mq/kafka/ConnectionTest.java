@@ -190,7 +190,9 @@ class ConnectionTest {
         client.send(sync(), SYNC);
         Pending pending = handlers.next();
         CompletableFuture<Void> reserved = pending.call().reserve(MIB);
-        assertThat(pending.call().tryReserve(100)).as("a small response passes").isTrue();
+        assertThat(pending.call().tryReserve(100_000))
+                .as("a small response passes")
+                .isTrue();
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         pending.call().onCancel(() -> cancelled.complete(true));

@@ -7,6 +7,7 @@ import io.mq.kafka.auth.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.NetUtil;
 import java.lang.System.Logger;
@@ -71,6 +72,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     private long activeNanos = openedNanos;
     private long pausedUntilNanos = openedNanos;
+
+    /** The bytes that the socket had not taken at the last check. */
+    private long unsentBytes;
+
     private boolean isDraining;
     private boolean isClosed;
     private Future<?> checks;
@@ -241,7 +246,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         long now = System.nanoTime();
         Write oldest = writes.peek();
         boolean waitsForBroker =
-                (oldest == null && !running.isEmpty()) || frames.waitsForMemory() || now - pausedUntilNanos < 0;
+                oldest == null && (!running.isEmpty() || frames.waitsForMemory() || now - pausedUntilNanos < 0);
         if (waitsForBroker) {
             activeNanos = now;
         }
@@ -253,13 +258,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
             close("it is idle");
         } else if (frames.isStalled(now)) {
             close("it sends a request too slowly while memory is scarce");
-        } else if (oldest != null
-                && ListenerResources.isTooSlow(oldest.bytes(), now - oldest.startNanos())
-                && ListenerResources.isScarce(shared.responses())) {
+        } else if (oldest != null && isStalled(oldest, now)) {
             close("it reads a response too slowly while memory is scarce");
         } else {
             advance();
         }
+    }
+
+    private boolean isStalled(Write oldest, long now) {
+        ChannelOutboundBuffer output = socket.unsafe().outboundBuffer();
+        long unsent = output == null ? 0 : output.totalPendingWriteBytes() - output.currentProgress();
+        if (unsent != unsentBytes) {
+            unsentBytes = unsent;
+            activeNanos = now;
+        }
+        return ListenerResources.isTooSlow(oldest.bytes(), now - oldest.startNanos(), now - activeNanos)
+                && ListenerResources.isScarce(shared.responses());
     }
 
     /** A client that has a certificate, or needs no credentials, may stay without having sent a request. */

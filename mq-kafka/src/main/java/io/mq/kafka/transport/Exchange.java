@@ -67,7 +67,7 @@ final class Exchange implements Call {
         this.connection = connection;
         this.frame = frame;
         this.isPipelined = frame.isProduce() && connection.login().isAuthenticated();
-        this.memory = new ResponseMemory(connection.shared().responses());
+        this.memory = new ResponseMemory(connection.shared());
     }
 
     boolean isPipelined() {

@@ -43,6 +43,7 @@ final class FrameReader {
     private Frame frame;
 
     private long frameStartNanos;
+    private long readNanos;
 
     /** @param resume called on the loop when a frame that waited for memory may be read */
     FrameReader(ListenerResources shared, Executor loop, Runnable resume) {
@@ -69,6 +70,7 @@ final class FrameReader {
 
     void add(ByteBuf bytes) {
         unread.add(bytes);
+        readNanos = System.nanoTime();
     }
 
     boolean hasUnread() {
@@ -87,7 +89,10 @@ final class FrameReader {
     /** Returns whether a frame arrives so slowly that its memory should go to others who wait. */
     boolean isStalled(long nowNanos) {
         return frame != null
-                && ListenerResources.isTooSlow(frame.bytes().position(), nowNanos - frameStartNanos)
+                && ListenerResources.isTooSlow(
+                        frame.bytes().position(),
+                        nowNanos - frameStartNanos,
+                        nowNanos - Math.max(frameStartNanos, readNanos))
                 && ListenerResources.isScarce(shared.requests());
     }
 
@@ -133,11 +138,11 @@ final class FrameReader {
         }
         MemoryAccount account = shared.requests();
         if (reservation == null) {
-            if (isIdle && ListenerResources.tryAcquireSmall(account, bytes)) {
+            if (isIdle && bytes <= SMALL_BYTES && account.used() < account.limit() + account.limit() / 4) {
+                account.charge(bytes);
                 return new Frame(bytes, account);
             }
-            // Long polls always hold a little, so a frame that needs the whole share would wait for ever.
-            reservation = account.reserve(Math.min(bytes, account.limit() / 4 * 3));
+            reservation = ListenerResources.reserve(account, bytes);
             if (!reservation.isGranted()) {
                 var unused = reservation.granted(loop).thenRun(resume);
             }

@@ -4,6 +4,7 @@ import io.mq.core.broker.client.KafkaTraffic;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Sessions;
@@ -76,6 +77,7 @@ public final class Listener implements AutoCloseable {
                 memory.account(Share.CONNECTIONS),
                 memory.account(Share.KAFKA_REQUESTS),
                 memory.account(Share.KAFKA_RESPONSES),
+                new MemoryAccount(Share.KAFKA_RESPONSES, memory.limits().of(Share.KAFKA_RESPONSES) / 4),
                 workers);
     }
 

@@ -1,6 +1,7 @@
 package io.mq.kafka.transport;
 
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.MemoryAccount.Reservation;
 import io.mq.core.session.Sessions;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -12,10 +13,11 @@ record ListenerResources(
         MemoryAccount connections,
         MemoryAccount requests,
         MemoryAccount responses,
+        MemoryAccount responseOverdraft,
         Executor workers) {
 
     /** Covers a retransmission or a pause of the client. */
-    private static final long TRANSFER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TRANSFER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** A microsecond per byte is 1 MB/s. */
     private static final long TRANSFER_NANOS_PER_BYTE_MAX = 1_000;
@@ -25,13 +27,9 @@ record ListenerResources(
         return connections.tryAcquire(bytes, connections.limit() / 8 * 7);
     }
 
-    /** Lets a small request or response pass those that wait, and overdraw the share by a quarter. */
-    static boolean tryAcquireSmall(MemoryAccount account, long bytes) {
-        if (bytes > FrameReader.SMALL_BYTES || account.used() >= account.limit() + account.limit() / 4) {
-            return false;
-        }
-        account.charge(bytes);
-        return true;
+    /** Waits in line. Small requests always hold a little, so a wait for the whole share might never end. */
+    static Reservation reserve(MemoryAccount account, long bytes) {
+        return account.reserve(Math.min(bytes, account.limit() / 4 * 3));
     }
 
     /** Returns whether slow clients must give up their memory in this account. */
@@ -39,7 +37,9 @@ record ListenerResources(
         return account.waiting() > 0 || account.used() >= account.limit() / 4 * 3;
     }
 
-    static boolean isTooSlow(long bytes, long nanos) {
-        return nanos > TRANSFER_GRACE_NANOS + bytes * TRANSFER_NANOS_PER_BYTE_MAX;
+    /** @param stillNanos the time since the transfer last made progress */
+    static boolean isTooSlow(long bytes, long totalNanos, long stillNanos) {
+        return stillNanos > TRANSFER_GRACE_NANOS
+                || totalNanos > TRANSFER_GRACE_NANOS + bytes * TRANSFER_NANOS_PER_BYTE_MAX;
     }
 }

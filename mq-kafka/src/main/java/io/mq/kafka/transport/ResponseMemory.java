@@ -5,35 +5,56 @@ import io.mq.core.memory.MemoryAccount.Reservation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The memory of one response: first what its handler reserves, and then its encoded size. Thread-safe. */
+/**
+ * The memory of one response: first what its handler reserves, and then its encoded size.
+ *
+ * <p>A response of up to an eighth of the share does not wait in line behind larger ones, whose clients may have
+ * stopped reading. It uses an overdraft of a quarter of the share instead. The line therefore still moves: no one in it
+ * asks for more than three quarters.
+ *
+ * <p>Thread-safe.
+ */
 final class ResponseMemory {
 
     private final MemoryAccount account;
+    private final MemoryAccount overdraft;
 
-    /** This field and the next are guarded by {@code this}. */
+    /** This field and the next two are guarded by {@code this}. */
     private long heldBytes;
+
+    /** The part of {@link #heldBytes} that is also charged to the overdraft. */
+    private long overdrawnBytes;
 
     private boolean isClosed;
 
-    ResponseMemory(MemoryAccount account) {
-        this.account = account;
+    ResponseMemory(ListenerResources shared) {
+        this.account = shared.responses();
+        this.overdraft = shared.responseOverdraft();
     }
 
     boolean tryReserve(long bytes) {
-        if (!tryAcquireSmall(bytes) && !account.tryAcquire(bytes)) {
+        if (!account.tryAcquire(bytes) && !tryOverdraw(bytes)) {
             return false;
         }
         hold(bytes);
         return true;
     }
 
+    private synchronized boolean tryOverdraw(long bytes) {
+        if (isClosed || heldBytes + bytes > account.limit() / 8 || !overdraft.tryAcquire(bytes)) {
+            return false;
+        }
+        overdrawnBytes += bytes;
+        account.charge(bytes);
+        return true;
+    }
+
     /** @param cancelled fails to end the wait */
     CompletableFuture<Void> reserve(long bytes, Executor executor, CompletableFuture<Void> cancelled) {
-        if (tryAcquireSmall(bytes)) {
-            hold(bytes);
+        if (tryReserve(bytes)) {
             return CompletableFuture.runAsync(() -> {}, executor);
         }
-        Reservation reservation = account.reserve(bytes);
+        Reservation reservation = ListenerResources.reserve(account, bytes);
         return reservation
                 .granted(executor)
                 .applyToEither(cancelled, granted -> (Void) null)
@@ -46,32 +67,36 @@ final class ResponseMemory {
                 });
     }
 
-    private synchronized boolean tryAcquireSmall(long bytes) {
-        return heldBytes == 0 && ListenerResources.tryAcquireSmall(account, bytes);
-    }
-
     private void hold(long bytes) {
         synchronized (this) {
+            heldBytes += bytes;
             if (!isClosed) {
-                heldBytes += bytes;
                 return;
             }
         }
-        account.release(bytes);
+        release(bytes);
     }
 
     void release(long bytes) {
         long freed;
         synchronized (this) {
             freed = Math.min(bytes, heldBytes);
-            heldBytes -= freed;
+            setHeld(heldBytes - freed);
         }
         account.release(freed);
     }
 
+    private void setHeld(long bytes) {
+        heldBytes = bytes;
+        if (overdrawnBytes > bytes) {
+            overdraft.release(overdrawnBytes - bytes);
+            overdrawnBytes = bytes;
+        }
+    }
+
     /**
      * Replaces the reservations with the encoded size. Most handlers cannot know their size in advance, so they may
-     * overdraw the share by half.
+     * exceed the share by half.
      *
      * @throws io.mq.core.error.BrokerException if a large response that was not reserved does not fit
      */
@@ -83,7 +108,7 @@ final class ResponseMemory {
             if (isUnreserved && account.used() > account.limit() + account.limit() / 2) {
                 throw account.refusal();
             }
-            heldBytes = bytes;
+            setHeld(bytes);
         }
         account.release(-missing);
     }
