@@ -1,19 +1,24 @@
 package io.mq.core.broker.publish;
 
+import io.mq.batch.Compression;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Partitioner;
 import io.mq.batch.RecordBatch;
+import io.mq.batch.RecordCodec;
 import io.mq.batch.RegionBuffers;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.producer.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.read.BatchRecords;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.topic.Catalog;
@@ -152,6 +157,16 @@ public final class BatchPublisher {
         if (topic.config().isCompacted()) {
             CompactedRecords.requireValid(topic, batch);
         }
+        if (!shards.haveLevel(FeatureLevels.RELEASE_0_5) && hasExtendedFields(topic, batch)) {
+            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_5);
+        }
+    }
+
+    /** Only the header of a compressed batch is examined, unless the topic validates its records anyway. */
+    private static boolean hasExtendedFields(Topic topic, RecordBatch batch) {
+        boolean isValidated = batch.compression() == Compression.NONE || decompresses(topic);
+        return batch.declaresCreateTimes()
+                || (isValidated && BatchRecords.anyMatch(batch, RecordCodec::hasExtendedFields));
     }
 
     /** Returns whether {@link #requireValid} decompresses the topic's batches. */

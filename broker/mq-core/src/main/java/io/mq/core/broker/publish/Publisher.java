@@ -7,9 +7,11 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -58,7 +60,7 @@ public final class Publisher {
     private CompletableFuture<Published> publish(Topic topic, PublishRequest request) {
         appender.requireAvailable(request.durability());
         if (request.isDeadLetter()) {
-            requireSize(topic, request.record());
+            requireStorable(topic, request.record());
             return topics.createDeadLetterTopic(topic)
                     .thenCompose(dlq -> append(dlq, OptionalInt.of(0), request.record(), request.due()));
         }
@@ -107,13 +109,16 @@ public final class Publisher {
 
     /** @throws BrokerException if the topic does not accept the message */
     public void requireWithinLimits(Topic topic, Record record) {
-        requireSize(topic, record);
+        requireStorable(topic, record);
         if (topic.config().isCompacted()) {
             CompactedRecords.requireValid(topic, record);
         }
     }
 
-    private void requireSize(Topic topic, Record record) {
+    private void requireStorable(Topic topic, Record record) {
+        if (record.hasExtendedFields() && !shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
+            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_5);
+        }
         int messageBytesMax = limits.messageBytesMax(topic);
         require(
                 record.sizeInBytes() <= messageBytesMax,

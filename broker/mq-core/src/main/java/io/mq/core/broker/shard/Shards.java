@@ -124,8 +124,14 @@ public final class Shards {
                 .isPresent();
     }
 
+    /** Returns whether every shard has reached a feature level. Every published batch calls this. */
     public boolean haveLevel(int level) {
-        return all.stream().allMatch(shard -> shard.hasLevel(level));
+        for (Shard shard : all) {
+            if (!shard.hasLevel(level)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public StateView state() {

@@ -89,9 +89,6 @@ public final class Logs implements StatePart {
             .value("fields", BYTES, TieredSegment::toBytes)
             .readKeyedBy(TieredSegment::place, row -> TieredSegment.fromBytes(row.nextBytes()));
 
-    /** The leader epoch written into every batch. It is always 0, even in a cluster. */
-    private static final int LEADER_EPOCH = 0;
-
     private final ShardDirectory directory;
     private final LogStorage storage;
     private final ProducerStates producers;
@@ -223,7 +220,7 @@ public final class Logs implements StatePart {
     }
 
     private long store(PartitionId partition, SegmentLog log, RecordBatch batch) throws IOException {
-        long baseOffset = log.append(batch, LEADER_EPOCH);
+        long baseOffset = log.append(batch);
         unrevealed.put(partition, log);
         changed.put(partition, log);
         return baseOffset;
