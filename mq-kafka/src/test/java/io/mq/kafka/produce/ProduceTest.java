@@ -20,6 +20,8 @@ import io.mq.batch.Record;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.file.Disk;
+import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.GatedDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.memory.MemoryAccount;
@@ -29,7 +31,9 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -53,12 +57,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ProduceTest {
 
     private static final GatedDisk DISK =
-            new GatedDisk(new NioDisk(), file -> file.toString().contains("/journal/"));
+            new GatedDisk(fillable(), file -> file.toString().contains("/journal/"));
     private static final byte[] VALUE = {1};
     private static volatile boolean isLeading = true;
+    private static volatile boolean isDiskFull;
 
     @RegisterExtension
-    static final TestKafka kafka = TestKafka.with("mq.limits.message-bytes-max=3MiB", "mq.journal.file-bytes=8MiB")
+    static final TestKafka kafka = TestKafka.with(
+                    "mq.limits.message-bytes-max=3MiB", "mq.journal.file-bytes=8MiB", "mq.storage.free-bytes-min=1MiB")
             .on(real -> new BrokerPlatform(
                     DISK,
                     real.clock(),
@@ -70,6 +76,15 @@ class ProduceTest {
 
     private final RawClient client = kafka.connect();
     private final String topic = topic(kafka);
+
+    private static Disk fillable() {
+        return new ForwardingDisk(new NioDisk()) {
+            @Override
+            public long usableBytes(Path directory) throws IOException {
+                return isDiskFull ? 0 : super.usableBytes(directory);
+            }
+        };
+    }
 
     private static Leadership leadership() {
         return new Leadership() {
@@ -203,6 +218,40 @@ class ProduceTest {
         assertThat(IntStream.range(0, 3).mapToObj(i -> produced(client).baseOffset()))
                 .containsExactly(1L, 2L, 1L);
         assertThat(values(kafka, topic)).containsExactly("0", "1", "2");
+    }
+
+    @Test
+    void newProducersSecondBatchWaitsForTheOutcomeOfItsFirst() {
+        RawClient other = kafka.connect();
+        DISK.shut();
+        try {
+            client.send(produce(topic, idempotent(10, 0, 0, "0")), PRODUCE);
+            DISK.awaitArrival();
+            long one = journal().used();
+            client.send(produce(topic, idempotent(10, 0, 1, "1")), PRODUCE);
+            values(kafka, topic);
+            other.send(produce(topic, idempotent(11, 0, 0, "x")), PRODUCE);
+            await().until(() -> journal().used() >= 2 * one);
+        } finally {
+            DISK.open();
+        }
+
+        assertThat(produced(other).baseOffset()).isOne();
+        assertThat(List.of(produced(client).baseOffset(), produced(client).baseOffset()))
+                .containsExactly(0L, 2L);
+    }
+
+    @Test
+    void fullDiskIsRetriable() {
+        isDiskFull = true;
+        try {
+            await().until(() -> error(idempotent(12, 0, 0, "a")) == Errors.KAFKA_STORAGE_ERROR);
+        } finally {
+            isDiskFull = false;
+        }
+
+        await().until(() -> error(idempotent(12, 0, 0, "a")) == Errors.NONE);
+        assertThat(values(kafka, topic)).containsExactly("a");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
+import io.mq.core.message.Expiry;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;
@@ -38,6 +39,7 @@ final class RecordScan {
     private final DeliveryContext context;
     private final LedPartition partition;
     private final LogReader reader;
+    private final long nowMillis;
     private final DeliveryFilter filter;
     private long nextOffset;
     private long examinedBytes;
@@ -47,8 +49,8 @@ final class RecordScan {
         this.partition = partition;
         this.reader =
                 context.readers().of(partition.id, partition.log, context.readBuffers(), context.decryptionBuffers());
-        this.filter =
-                DeliveryFilter.of(state, partition.topic(), "", context.clock().millis());
+        this.nowMillis = context.clock().millis();
+        this.filter = DeliveryFilter.of(state, partition.topic(), "", nowMillis);
         this.nextOffset = offset;
     }
 
@@ -81,13 +83,17 @@ final class RecordScan {
 
     private boolean visit(RecordBatch batch, Visitor visitor) {
         examinedBytes += RecordBatch.HEADER_BYTES + batch.uncompressedSize();
+        if (Expiry.of(partition.topic(), batch.appendTimeMillis()) <= nowMillis) {
+            return true;
+        }
+        boolean isWithoutTtl = partition.log.withoutTtl().contains(batch.baseOffset(), batch.nextOffset());
         BatchRecords records = BatchRecords.of(partition.topic(), partition.id, batch);
         if (records.isMalformed()) {
             context.listener().skippedUnreadable(partition.topic(), batch.nextOffset() - nextOffset);
         }
         for (OffsetRecord record : records.from(nextOffset)) {
             try {
-                if (filter.admits(batch, record, partition.id, 1) && !visitor.visit(batch, record)) {
+                if ((isWithoutTtl || filter.admits(batch, record, partition.id, 1)) && !visitor.visit(batch, record)) {
                     nextOffset = record.offset();
                     return false;
                 }

@@ -14,6 +14,8 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,6 +156,22 @@ class LongPollTest {
         fetch(request(Duration.ZERO, partition)).join();
 
         assertThat(offsets(partition)).containsExactly(150L);
+    }
+
+    @Test
+    void topicsTtlHidesOldBatches() {
+        TopicConfig ttl = TopicConfig.DEFAULTS.with(TopicSetting.TTL, Duration.ofMinutes(1));
+        fixture.broker().topics().alter("t", 0, ttl).join();
+        publish("t", 0, List.of(Records.record("old")));
+        fixture.passTime(Duration.ofMinutes(1));
+        publish("t", 0, List.of(Records.record("new")));
+        PartitionFetch partition = startingAt("t", 0, 0);
+
+        fetch(request(Duration.ZERO, partition)).join();
+
+        assertThat(offsets(partition)).containsExactly(1L);
+        assertThat(fixture.broker().kafkaLogs().findFirstAt("t", 0, 0).join().map(TimedOffset::offset))
+                .contains(1L);
     }
 
     @Test
