@@ -25,6 +25,7 @@ public final class BatchBuilder {
 
     private int count;
     private boolean hasTtl;
+    private CreateTimes createTimes;
 
     /** The position of the length prefix of the record that {@link #beginRecord} opened. */
     private int openLengthAt;
@@ -66,6 +67,7 @@ public final class BatchBuilder {
         encode(record, size, buffer);
         count++;
         hasTtl |= record.hasTtl();
+        createTimes.add(record.createTimeMillis().orElse(RecordCodec.NO_CREATE_TIME));
     }
 
     /**
@@ -90,6 +92,7 @@ public final class BatchBuilder {
             RecordCodec.putBytes(buffer, RecordCodec.KEY, key);
         }
         RecordCodec.putScalars(buffer, createTimeMillis, payload == null);
+        createTimes.add(createTimeMillis);
     }
 
     /** Adds a header to the open record. The value may be null. */
@@ -170,6 +173,7 @@ public final class BatchBuilder {
                 : compress(buffer, compression);
         RecordBatch batch =
                 RecordBatch.withHeader(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
+        createTimes.declareIn(batch);
         clear();
         return batch;
     }
@@ -191,5 +195,6 @@ public final class BatchBuilder {
         buffer.position(RecordBatch.HEADER_BYTES);
         count = 0;
         hasTtl = false;
+        createTimes = new CreateTimes();
     }
 }

@@ -140,6 +140,9 @@ class RecordCodecTest {
             }
             RecordBatch batch = builder.build();
 
+            assertThat(batch.declaresCreateTimes())
+                    .isEqualTo(records.stream()
+                            .anyMatch(record -> record.createTimeMillis().isPresent()));
             batch.requireValid(1 << 20, 1 << 20);
             assertThat(batch.records()).map(RecordCodec::decode).isEqualTo(records);
         });

@@ -22,6 +22,7 @@ import io.mq.grpc.GrpcServer;
 import io.mq.grpc.transport.GrpcConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,16 +40,16 @@ public final class RealBroker {
     }
 
     public void start() {
-        start("0");
+        start(Map.of());
     }
 
     void restartWithFullDisk() throws IOException {
         stop();
-        start("1024GiB");
+        start(Map.of(StorageSettings.FREE_BYTES_MIN.key(), "1024GiB"));
     }
 
-    private void start(String freeBytesMin) {
-        Map<String, String> settings = Map.of(
+    void start(Map<String, String> changedSettings) {
+        Map<String, String> settings = new HashMap<>(Map.of(
                 NodeSettings.DATA_DIR.key(),
                 directory.toString(),
                 NodeSettings.ADDR.key(),
@@ -60,7 +61,8 @@ public final class RealBroker {
                 StorageSettings.JOURNAL_FILE_BYTES.key(),
                 "4MiB",
                 StorageSettings.FREE_BYTES_MIN.key(),
-                freeBytesMin);
+                "0"));
+        settings.putAll(changedSettings);
         Configuration all = Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
         broker = Broker.open(BrokerConfig.from(all), BrokerPlatform.real(BrokerListener.NONE), ignored -> checkpoints);
         NodeTls tls = NodeTls.from(all, NodeFiles.certificates(all, new HostAndPort("127.0.0.1", port)));

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.ExtendedRecords;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Null payloads, create times, and binary, null or repeated headers survive every way of sending and copying. */
@@ -76,6 +79,35 @@ class RecordFieldsTest extends WithRealBroker {
         assertThat(edited.original().orElseThrow().toMessage().record()).isEqualTo(RECORD);
         assertThat(next(client.receiver(receiving().build())).toMessage().record())
                 .isEqualTo(RECORD.with(List.of(new Header("by", "me"))));
+    }
+
+    @Test
+    @Tag("slow")
+    void groupReadsAndCommitsAcrossTheGapsOfCompaction() throws IOException {
+        broker.stop();
+        broker.start(Map.of("mq.retention.interval", "100ms", "mq.checkpoint.interval", "100ms"));
+        CleanupSettings cleanup = CleanupSettings.of(CleanupPolicy.COMPACT).withCompactionLagMax(Duration.ofMillis(1));
+        // The client may not have reconnected yet.
+        eventually(() -> assertThat(admin.createTopic("table", 1, TopicSettings.NONE.withCleanup(cleanup)))
+                .succeedsWithin(HOUR));
+        Transaction oneBatch = client.transaction();
+        Stream.of("a", "b", "a", "c", "a", "d")
+                .forEach(key -> oneBatch.send("table", Message.of("v").withKey(key)));
+        oneBatch.send("table", Message.tombstone("d"));
+        oneBatch.commit();
+        eventually(() -> assertThat(consume("table", 1).get(0).offset()).isOne());
+
+        List<Long> offsets = new ArrayList<>();
+        try (Consumer consumer = client.consumer(
+                ConsumerConfig.group("readers", "table").pollMessagesMax(1).build())) {
+            while (offsets.size() < 4) {
+                consumer.poll(HOUR).forEach(message -> offsets.add(message.offset()));
+            }
+            consumer.commitSync();
+        }
+
+        assertThat(offsets).containsExactly(1L, 3L, 4L, 6L);
+        assertThat(admin.describeGroup("readers").join().lag()).isZero();
     }
 
     @Test

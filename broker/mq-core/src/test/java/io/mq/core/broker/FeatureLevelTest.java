@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.broker.connection.Destinations;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Failures;
@@ -24,10 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -152,6 +159,36 @@ class FeatureLevelTest {
                 .map(name -> fixture.broker().topics().describe(name).topic().config())
                 .map(config -> config.get(TopicSetting.DESTINATION).orElse("none"))
                 .containsExactly("none", "topic://after");
+    }
+
+    /** A node of 0.4.0 would drop these fields when it copies the message, for example to a dead letter. */
+    @Test
+    void extendedRecordFieldsWaitForTheUpgrade() throws IOException {
+        storeDataOfLevel(FeatureLevels.RELEASE_0_4);
+        Broker broker = fixture.start();
+        Record plain = Records.record("k", "v");
+        Function<Record, Stream<Supplier<CompletableFuture<?>>>> publishes = record -> Stream.of(
+                () -> broker.publisher()
+                        .publish(new PublishRequest("topic", OptionalInt.empty(), record, false, Optional.empty())),
+                () -> broker.batchPublisher()
+                        .publish(
+                                "topic",
+                                OptionalInt.empty(),
+                                RecordBatch.of(List.of(plain, record)),
+                                Optional.empty()));
+        List<Supplier<CompletableFuture<?>>> calls = Stream.of(
+                        Record.tombstone(Records.bytes("k")),
+                        plain.withCreateTime(1),
+                        plain.withHeaders(List.of(Header.of("h", null))))
+                .flatMap(publishes)
+                .toList();
+
+        publishes.apply(plain).forEach(call -> call.get().join());
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(() -> call.get().join())
+                        .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED)));
+        broker.cluster().upgrade().join();
+        calls.forEach(call -> call.get().join());
     }
 
     private void startWithDataOfTheFirstLevel() throws IOException {

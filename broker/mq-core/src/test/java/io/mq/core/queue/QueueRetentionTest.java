@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.ExtendedRecords;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.Records;
@@ -115,6 +116,18 @@ class QueueRetentionTest extends QueueFixture {
 
         await().until(() -> logStart(TOPIC) == 3);
         assertThat(texts(receive(5))).containsExactly("freed", "redriven");
+    }
+
+    @Test
+    void keptCopyHasAllFieldsOfTheRecord() {
+        publish(ExtendedRecords.tombstone("k"));
+        settle(receive(1), Action.PARK);
+
+        fixture.passTime(BEYOND_RETENTION);
+        await().until(() -> logStart(TOPIC) == 1);
+        redrive(RedriveRequest.Action.START);
+
+        assertThat(receive(1).get(0).message().record()).isEqualTo(ExtendedRecords.tombstone("k"));
     }
 
     @Test
