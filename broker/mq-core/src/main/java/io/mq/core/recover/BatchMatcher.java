@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -41,6 +42,12 @@ final class BatchMatcher {
     private final Map<Long, Long> unjournaled = new HashMap<>();
 
     private boolean hasSeenLastBatch;
+
+    /** The number of batches before the last command that allows compaction. No later one can have been compacted. */
+    private int beforeCompaction;
+
+    /** The number of batches before the last gap in the journal, which may have had such a command. */
+    private int beforeGap;
 
     /** A batch in the journal. */
     static final class Journaled {
@@ -103,6 +110,14 @@ final class BatchMatcher {
         batches.add(placed);
     }
 
+    void addCompaction() {
+        beforeCompaction = batches.size();
+    }
+
+    void addGap() {
+        beforeGap = batches.size();
+    }
+
     /** Sets the offsets of the added batches. */
     void match(LogRepair log, SegmentCopies copies) throws IOException {
         findStored(log, copies);
@@ -136,14 +151,33 @@ final class BatchMatcher {
                 fill(pending, new Range(tailStart, end), gaps) || (hasMatch ? next == end : hasSeenLastBatch);
         // An old batch that no local segment has was probably tiered or deleted by retention.
         long timeMin = isAligned ? Long.MIN_VALUE : log.lastTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
-        long cleanedTime = log.cleanedTimeMillis();
+        Set<Journaled> cleaned = findCleaned(log);
         place(
                 pending.stream()
-                        // A batch that compaction has changed or removed has no match, but is not missing.
-                        .filter(batch -> batch.timeMillis > cleanedTime)
+                        .filter(batch -> !cleaned.contains(batch))
                         .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
                         .toList(),
                 end);
+    }
+
+    /**
+     * Returns the batches that compaction may have changed or removed. They have no match, but are not missing. The
+     * batch that ends the compacted offsets always keeps its time, and marks the last of them.
+     */
+    private Set<Journaled> findCleaned(LogRepair log) throws IOException {
+        OptionalLong lastTime = log.lastCleanedTimeMillis();
+        if (lastTime.isEmpty()) {
+            return Set.of();
+        }
+        for (int count = Math.max(beforeCompaction, beforeGap); count > 0; count--) {
+            if (batches.get(count - 1).timeMillis == lastTime.getAsLong()) {
+                return Set.copyOf(batches.subList(0, count));
+            }
+        }
+        // That batch precedes the journal, or was in a gap.
+        return batches.subList(0, beforeGap).stream()
+                .filter(batch -> batch.timeMillis <= lastTime.getAsLong())
+                .collect(Collectors.toSet());
     }
 
     /** Returns where the journal's batches between two matches must end. */

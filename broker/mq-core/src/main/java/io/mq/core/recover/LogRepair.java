@@ -296,11 +296,13 @@ final class LogRepair {
 
     /** Returns the time of the log's last batch if it is local. After a clock step, that is not the latest time. */
     long lastTimeMillis() throws IOException {
+        return endsLocally() ? lastTimeMillis(segments.lastKey(), knownEnd) : maxTimeMillis();
+    }
+
+    private long lastTimeMillis(long baseOffset, long endOffsetMax) throws IOException {
         AtomicLong last = new AtomicLong(maxTimeMillis());
-        if (endsLocally()) {
-            SegmentSalvage.scan(
-                    disk, file(segments.lastKey()), knownEnd, (batch, position) -> last.set(batch.appendTimeMillis()));
-        }
+        SegmentSalvage.scan(
+                disk, file(baseOffset), endOffsetMax, (batch, position) -> last.set(batch.appendTimeMillis()));
         return last.get();
     }
 
@@ -311,11 +313,10 @@ final class LogRepair {
                 .reduce(recorded.maxTimeMillis(), Math::max);
     }
 
-    /** Returns the latest append time among the offsets that compaction has passed, or {@link Long#MIN_VALUE}. */
-    long cleanedTimeMillis() {
-        return segments.headMap(versions.cleanedEnd()).values().stream()
-                .mapToLong(Run::maxTimeMillis)
-                .reduce(Long.MIN_VALUE, Math::max);
+    /** Returns the time of the last batch among the offsets that compaction has passed, if there is one. */
+    OptionalLong lastCleanedTimeMillis() throws IOException {
+        Long base = segments.lowerKey(versions.cleanedEnd());
+        return base == null ? OptionalLong.empty() : OptionalLong.of(lastTimeMillis(base, versions.cleanedEnd()));
     }
 
     private boolean endsLocally() {

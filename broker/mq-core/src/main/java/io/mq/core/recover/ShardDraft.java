@@ -90,6 +90,11 @@ final class ShardDraft {
         return image;
     }
 
+    /** Returns the last index that this node is known to have stored. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
     long appliedIndex() {
         return appliedIndex;
     }

@@ -6,6 +6,7 @@ import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -222,14 +224,24 @@ final class ShardRepair {
                 log -> matchers.computeIfAbsent(log, first -> new BatchMatcher());
         forEachJournaled(
                 suspect,
-                placed -> matcherOf.apply(placed.partition()).addPlaced(RecordBatch.wrap(placed.header())),
+                new CommandCases()
+                        .on(PlacedAppendCommand.class, placed -> {
+                            if (suspect.contains(placed.partition())) {
+                                matcherOf.apply(placed.partition()).addPlaced(RecordBatch.wrap(placed.header()));
+                            }
+                        })
+                        .on(
+                                AllowCompactionCommand.class,
+                                allow -> Optional.ofNullable(matchers.get(allow.partition()))
+                                        .ifPresent(BatchMatcher::addCompaction)),
+                () -> matchers.values().forEach(BatchMatcher::addGap),
                 (command, found, isApplied) -> matches.add(matcherOf
                         .apply(found.log())
                         .add(found.batch(), isApplied, command.type() == CommandType.TRANSACT)));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()), copies);
         }
-        forEachJournaled(suspect, placed -> {}, (command, found, isApplied) -> {
+        forEachJournaled(suspect, command -> {}, () -> {}, (command, found, isApplied) -> {
             BatchMatcher.Journaled match = matches.remove();
             if (match.isMissing()) {
                 logs.get(found.log()).insert(found.batch(), match.offset());
@@ -247,15 +259,17 @@ final class ShardRepair {
     }
 
     private void forEachJournaled(
-            Set<PartitionId> wanted, Consumer<PlacedAppendCommand> placedVisitor, BatchVisitor visitor)
+            Set<PartitionId> wanted, Consumer<Command<?>> commandVisitor, Runnable onGap, BatchVisitor visitor)
             throws IOException {
         JournaledBatches batches = new JournaledBatches(shard.image());
+        AtomicLong lastIndex = new AtomicLong();
         shard.read((index, commands) -> {
+            if (lastIndex.getAndSet(index) + 1 < index) {
+                onGap.run();
+            }
             boolean isApplied = index <= shard.appliedIndex();
             for (Command<?> command : commands) {
-                if (command instanceof PlacedAppendCommand placed && wanted.contains(placed.partition())) {
-                    placedVisitor.accept(placed);
-                }
+                commandVisitor.accept(command);
                 for (CarriedBatch found : batches.of(command, isApplied)) {
                     if (wanted.contains(found.log()) && hasKey(found.batch())) {
                         visitor.visit(command, found, isApplied);
@@ -263,6 +277,9 @@ final class ShardRepair {
                 }
             }
         });
+        if (lastIndex.get() < shard.lastIndex()) {
+            onGap.run();
+        }
     }
 
     private void fitTables() {

@@ -213,11 +213,6 @@ public final class SegmentLog {
         return baseOffset;
     }
 
-    /** Appends a batch. The leader epoch is not stored. */
-    public long append(RecordBatch batch, int leaderEpoch) throws IOException {
-        return append(batch);
-    }
-
     /** Returns the segment for a batch of this size, rolling to a new segment if the batch does not fit. */
     private LogSegment segmentFor(int bytes) throws IOException {
         LogSegment active = segments.active();

@@ -28,6 +28,7 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.EmptyJournal;
 import io.mq.core.message.Claim;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
@@ -77,6 +78,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -377,22 +379,33 @@ class OfflineRecoveryTest {
         assertThat(recover()).contains("11 messages, offsets 0-10");
     }
 
-    @Test
-    void batchesThatCompactionHasChangedAreNotAppendedAgain() throws IOException {
+    /** The last message is only in the journal, and is older than the compacted ones, because the clock was set back. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void journalYieldsOnlyTheBatchesAfterThoseThatCompactionHasChanged(boolean hasLater) throws IOException {
+        settings.putAll(Map.of("mq.checkpoint.interval", "100ms", "mq.retention.interval", "100ms"));
         start();
+        TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
+        node.broker().topics().alter("orders", 0, compacted).join();
         restart();
-        publishFourSegments();
-        node.close();
-        SegmentLog log = stoppedLog();
-        log.startSegment();
-        log.checkpointed(log.state());
-        Cleanings.clean(log, 0, 11, offset -> offset % 2 == 1);
+        Consumer<String> publish = payload -> node.broker()
+                .publisher()
+                .publish(BrokerFixture.request("orders", record("k", payload)))
+                .join();
+        List.of("old", "older", "kept").forEach(publish);
+        node.passTime(Duration.ofDays(2));
+        await().atMost(SOON).until(() -> node.fetch("orders", 0, 0).equals(List.of("kept")));
+        node.passTime(Duration.ofDays(-3));
+        if (hasLater) {
+            publish.accept("later");
+        }
         crash(Survival.EVERYTHING);
+        disk.delete(LogRepair.segment(ORDERS, 3));
         checkpoint = Optional.empty();
 
         recover();
 
-        assertThat(Cleanings.offsets(stoppedLog())).containsExactly(1L, 3L, 5L, 7L, 9L);
+        assertThat(Cleanings.offsets(stoppedLog())).isEqualTo(hasLater ? List.of(2L, 3L) : List.of(2L));
         assertThat(node.store().load().rows(Compactions.TABLE)).containsOnlyKeys(new PartitionId(1, 0));
     }
 

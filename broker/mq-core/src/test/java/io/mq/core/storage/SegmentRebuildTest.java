@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.SimulatedDisk.Survival;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongPredicate;
@@ -139,7 +141,9 @@ class SegmentRebuildTest {
         own.disk().flipBit(own.files(".log").get(1), 8 * 100);
         DamagedSegment damaged = surveyed(16);
         Random random = new Random(2);
+        List<Operation> operations = new ArrayList<>();
         own.disk().setHook((operation, path) -> {
+            operations.add(operation);
             SegmentLog found =
                     Cleanings.open(own.disk().afterPowerCut(Survival.SOME, random), LogFixture.DIRECTORY, checkpoint);
             if (!found.segmentFor(16).version().equals(damaged.version())) {
@@ -149,6 +153,8 @@ class SegmentRebuildTest {
 
         rebuild(damaged, 0);
 
+        // The simulated disk keeps the order of a directory's changes, but a real one need not.
+        assertThat(operations).containsSubsequence(Operation.DELETE, Operation.FORCE_DIRECTORY, Operation.RENAME);
         assertThat(offsets(own.log())).contains(20L);
         assertThat(own.log().cleanPoint()).isEqualTo(16);
     }
