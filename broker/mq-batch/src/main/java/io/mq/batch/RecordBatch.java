@@ -285,7 +285,7 @@ public final class RecordBatch {
         return bytes.getInt(BASE_SEQUENCE_AT);
     }
 
-    public int leaderEpoch() {
+    int leaderEpoch() {
         return bytes.getInt(LEADER_EPOCH_AT);
     }
 
@@ -351,14 +351,6 @@ public final class RecordBatch {
         bytes.putLong(BASE_OFFSET_AT, baseOffset);
         declaringNoTtl(false);
         putHeaderCrc();
-    }
-
-    /** Like {@link #stamp(long)}, and takes over another batch's {@link #leaderEpoch} unless that is 0. */
-    public void stamp(long baseOffset, int leaderEpoch) {
-        if (leaderEpoch != 0) {
-            bytes.putInt(LEADER_EPOCH_AT, leaderEpoch);
-        }
-        stamp(baseOffset);
     }
 
     /** Stamps a batch that was built from records of {@code original}, whose times it keeps. */
