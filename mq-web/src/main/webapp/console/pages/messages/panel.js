@@ -42,10 +42,11 @@ function headerValue({ value, base64 }) {
 function namedHeaders({ headers, headerList }) {
   const values = new Map();
   for (const header of headerList ?? Object.entries(headers).map(([name, value]) => ({ name, value }))) {
-    if (!values.has(header.name)) {
-      values.set(header.name, []);
+    if (values.has(header.name)) {
+      values.get(header.name).push(html`<br />`, headerValue(header));
+    } else {
+      values.set(header.name, [headerValue(header)]);
     }
-    values.get(header.name).push(html`<div>${headerValue(header)}</div>`);
   }
   return [...values];
 }
