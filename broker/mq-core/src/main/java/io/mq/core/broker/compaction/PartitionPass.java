@@ -76,6 +76,10 @@ final class PartitionPass implements Closeable {
             replaceGroup();
         } else if (hasObsolete) {
             beginRewrite();
+        } else if (!rest.isEmpty()
+                && rest.element().endOffset() <= log.segments().start()) {
+            // Retention has deleted the segment during this pass, and no reader can get its records.
+            rest.remove();
         } else if (!rest.isEmpty()) {
             beginGroup();
         } else {

@@ -10,6 +10,7 @@ import io.mq.batch.CompressedDamage;
 import io.mq.batch.Compression;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.log.AdvanceHorizonCommand;
+import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.file.SimulatedDisk;
@@ -74,6 +75,33 @@ class CleanerTest {
         assertThat(fixture.node.broker().status().deletions(DeletionReason.COMPACTED))
                 .isEqualTo(1);
         assertThat(fixture.memory.used()).isZero();
+    }
+
+    /** Retention keeps 30 segments, and the cleaner is 10 times as fast as the producer. */
+    @Test
+    void passesFinishWhileRetentionDeletes() throws IOException {
+        fixture.create(TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT_DELETE));
+        for (int i = 0; i < 60; i++) {
+            fixture.publish(record("k" + i % 3, LARGE));
+        }
+        fixture.plan();
+        fixture.attach(4 * 60_000);
+        for (int round = 1; round <= 40; round++) {
+            fixture.publish(record("k0", LARGE));
+            fixture.publish(record("k1", LARGE));
+            fixture.shard()
+                    .journal()
+                    .submit(new AdvanceLogStartCommand(fixture.partition(), 2L * round))
+                    .join();
+            fixture.pass(Duration.ofMinutes(2));
+            fixture.plan();
+            for (int tick = 0; tick < 10; tick++) {
+                fixture.clean();
+            }
+        }
+        CompactionStatus status = fixture.node.broker().compaction().status();
+        assertThat(status.removedMessages()).isPositive();
+        fixture.assertMatchesModel();
     }
 
     @Test
