@@ -30,7 +30,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
 
     /**
      * How the remaining heap is divided among these shares, in percent. The remaining heap is what is left after the
-     * idle server, the queue state, large reads and the caches have been provided for.
+     * idle server, the queue state, large reads, the caches and compaction have been provided for.
      */
     private static final Map<Share, Integer> HEAP_PERCENT = Map.of(
             Share.JOURNAL, 20,
@@ -60,6 +60,9 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
      */
     private static final long IN_FLIGHT_BYTES_LARGEST = 256 * MIB;
 
+    /** Enough for four million keys in one pass of the log cleaner. */
+    private static final long COMPACTION_BYTES_LARGEST = 128 * MIB;
+
     /** The number of copies of a message that may be in memory while it is received, stored and delivered. */
     private static final int MESSAGE_COPIES = 5;
 
@@ -77,7 +80,8 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         if (!configuration.isGiven(DeliverySettings.QUEUE_STATE_BYTES_MAX)) {
             queueState = Math.max(queueState, (heapBytes - needed) / 4);
         }
-        long divided = Math.max(DIVIDED_BYTES_MIN, heapBytes - fixed - withOvershoot(queueState));
+        long compaction = compaction(heapBytes, heapBytes - needed);
+        long divided = Math.max(DIVIDED_BYTES_MIN, heapBytes - fixed - withOvershoot(queueState) - compaction);
         boolean isInFlightGiven = configuration.isGiven(LimitSettings.IN_FLIGHT_BYTES_MAX);
         long inFlight =
                 isInFlightGiven ? configuration.get(LimitSettings.IN_FLIGHT_BYTES_MAX) : IN_FLIGHT_BYTES_LARGEST;
@@ -95,7 +99,7 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         bytes.put(Share.LARGE_READS, largeReads(heapBytes));
         bytes.put(Share.BATCH_CACHE, batchCache(heapBytes));
         bytes.put(Share.TAIL_CACHE, tail);
-        bytes.put(Share.COMPACTION, compaction(heapBytes));
+        bytes.put(Share.COMPACTION, compaction);
 
         Optional<String> warning = Optional.empty();
         if (needed > heapBytes) {
@@ -127,13 +131,13 @@ public record MemoryLimits(long heapBytes, Map<Share, Long> bytes, Optional<Stri
         return Math.max(LARGE_READS_BYTES_MIN, Math.min(heapBytes / 16, IN_FLIGHT_BYTES_LARGEST));
     }
 
-    private static long batchCache(long heapBytes) {
-        return Math.min(heapBytes / 24, IN_FLIGHT_BYTES_LARGEST);
+    /** A small heap needs its minimum for the other shares. The cleaner then takes more passes. */
+    private static long compaction(long heapBytes, long spareBytes) {
+        return Math.max(MIB, Math.min(spareBytes / 8, Math.min(heapBytes / 32, COMPACTION_BYTES_LARGEST)));
     }
 
-    /** The key map exists only during a cleaning pass, so the other shares do not make room for it. */
-    private static long compaction(long heapBytes) {
-        return Math.max(4 * MIB, Math.min(heapBytes / 16, 128 * MIB));
+    private static long batchCache(long heapBytes) {
+        return Math.min(heapBytes / 24, IN_FLIGHT_BYTES_LARGEST);
     }
 
     /** Returns whether {@code mq.limits.in-flight-bytes-max} caps the share. */

@@ -24,7 +24,7 @@ class MemoryLimitsTest {
 
     private static long sum(MemoryLimits limits, boolean isOnHeap) {
         return Arrays.stream(Share.values())
-                .filter(share -> share.isOnHeap() == isOnHeap && share != Share.COMPACTION)
+                .filter(share -> share.isOnHeap() == isOnHeap)
                 .mapToLong(share -> share == Share.QUEUE_STATE ? limits.of(share) * 3 / 2 : limits.of(share))
                 .sum();
     }
