@@ -67,7 +67,11 @@ final class Coordinator implements AutoCloseable {
 
     Coordinator(CoordinatorEpoch epoch, GroupCoordinatorConfig config, KafkaGroups groups, Executor writer) {
         this.epoch = epoch;
-        this.log = new MembershipLog(groups.records(epoch.shard()), records -> groups.write(epoch, records), writer);
+        this.log = new MembershipLog(
+                () -> groups.records(epoch.shard()),
+                records -> groups.write(epoch, records),
+                groups.writeBytesMax(),
+                writer);
         // Timer tasks only queue events, so a coarse tick is enough and wakes an idle node less often.
         SystemTimer timer = new SystemTimer("mq-kafka-sessions", 10, 100, Time.SYSTEM.hiResClockMs());
         this.service = new GroupCoordinatorService.Builder(epoch.shard(), config)
@@ -99,8 +103,9 @@ final class Coordinator implements AutoCloseable {
         return epoch;
     }
 
-    boolean hasFailed() {
-        return log.hasFailed();
+    /** Returns why the coordinator must be replaced, if it must. */
+    Optional<Throwable> failure() {
+        return log.failure();
     }
 
     /**
@@ -140,6 +145,7 @@ final class Coordinator implements AutoCloseable {
     /** Answers the waiting requests with NOT_COORDINATOR, and ends the coordinator's threads. */
     @Override
     public void close() {
+        log.close();
         service.shutdown();
         metrics.close();
     }

@@ -45,6 +45,7 @@ final class Coordinators implements AutoCloseable {
     /** Each step of a rebalance in the consumer protocol waits for a heartbeat. Kafka's default is 5 s. */
     private static final int CONSUMER_HEARTBEAT_MILLIS = 1000;
 
+    private final Broker broker;
     private final KafkaGroups groups;
     private final int shards;
     private final Configuration configuration;
@@ -64,6 +65,7 @@ final class Coordinators implements AutoCloseable {
     private final Map<Integer, Coordinator> running = new HashMap<>();
 
     Coordinators(Broker broker, Configuration configuration) {
+        this.broker = broker;
         this.groups = broker.groups().kafka();
         this.shards = broker.leaderships().size();
         this.configuration = configuration;
@@ -124,7 +126,7 @@ final class Coordinators implements AutoCloseable {
     }
 
     private boolean isCurrent(Coordinator coordinator) {
-        return !coordinator.hasFailed() && groups.isCurrent(coordinator.epoch());
+        return coordinator.failure().isEmpty() && groups.isCurrent(coordinator.epoch());
     }
 
     private CompletableFuture<Coordinator> start(int shard) {
@@ -137,7 +139,10 @@ final class Coordinators implements AutoCloseable {
                             running.put(shard, coordinator);
                             topics.introduce(coordinator.service());
                             LOG.log(Level.INFO, "Coordinating the Kafka groups of shard {0}", shard);
-                            return coordinator.load().thenApply(loaded -> coordinator);
+                            return coordinator
+                                    .load()
+                                    .thenCompose(loaded -> new MemberAdoption(broker, coordinator.service()).adoptAll())
+                                    .thenApply(adopted -> coordinator);
                         },
                         maintenance);
     }
@@ -163,7 +168,11 @@ final class Coordinators implements AutoCloseable {
         Coordinator coordinator = running.get(shard);
         CompletableFuture<Coordinator> started = byShard.get(shard);
         if (coordinator != null && !isCurrent(coordinator)) {
-            LOG.log(Level.INFO, "No longer coordinating the Kafka groups of shard {0}", shard);
+            LOG.log(
+                    Level.INFO,
+                    "No longer coordinating the Kafka groups of shard {0}: {1}",
+                    shard,
+                    coordinator.failure().map(Throwable::getMessage).orElse("another node has taken over"));
             stop(shard);
         } else if (started != null && started.isCompletedExceptionally()) {
             var unused = started.whenComplete((none, failure) -> LOG.log(

@@ -45,10 +45,12 @@ final class MemberApis {
     private static final Duration REFUSAL_LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final GroupRequests requests;
+    private final Assignments assignments;
     private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
 
     MemberApis(GroupRequests requests) {
         this.requests = requests;
+        this.assignments = new Assignments(requests.broker().topics());
     }
 
     List<Api<?>> apis() {
@@ -128,13 +130,14 @@ final class MemberApis {
                     return coordinator
                             .service()
                             .syncGroup(call.context(), request, BufferSupplier.NO_CACHING)
-                            .thenApplyAsync(
-                                    response -> {
-                                        if (response.errorCode() == Errors.NONE.code()) {
-                                            member.assigned(response.protocolType(), response.assignment());
-                                        }
-                                        return response;
-                                    },
+                            .thenComposeAsync(
+                                    response -> response.errorCode() != Errors.NONE.code()
+                                            ? CompletableFuture.completedFuture(response)
+                                            : member.assigned(
+                                                            request.memberId(),
+                                                            assignments.of(
+                                                                    response.protocolType(), response.assignment()))
+                                                    .thenApply(done -> response),
                                     call.worker());
                 })
                 .exceptionally(failure -> new SyncGroupResponseData()
@@ -212,12 +215,12 @@ final class MemberApis {
                 .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
                 .thenComposeAsync(
                         response -> report(request, response, member, coordinator)
-                                .thenApply(done -> {
-                                    if (response.assignment() != null) {
-                                        member.assigned(response.memberId(), response.assignment());
-                                    }
-                                    return response;
-                                }),
+                                .thenCompose(done -> response.assignment() == null
+                                        ? CompletableFuture.completedFuture(null)
+                                        : member.assigned(
+                                                Objects.toString(response.memberId(), request.memberId()),
+                                                assignments.of(response.assignment())))
+                                .thenApply(done -> response),
                         call.worker());
     }
 

@@ -1,6 +1,7 @@
 package io.mq.kafka.group;
 
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.error.Failures;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.lang.System.Logger;
@@ -13,10 +14,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -46,19 +49,22 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
 
     private static final Logger LOG = System.getLogger(MembershipLog.class.getName());
 
-    /** Limits a classic group's subscriptions and assignments together. Kafka's default is 1 MiB. */
-    static final int APPEND_BYTES_MAX = 4 << 20;
-
-    /** Waiting appends are combined into one write until it has this size. */
+    /** Waiting appends are combined into one write up to this size, at which the coordinator also splits them if it can. */
     private static final int COMBINED_BYTES = 256 << 10;
 
+    /** The size of a stored record's key, position and lengths. */
+    private static final int RECORD_BYTES = 80;
+
+    /** A quarter, because the smallest records have four times their size when they are stored. */
     private static final LogConfig CONFIG =
-            new LogConfig(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, APPEND_BYTES_MAX));
+            new LogConfig(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, COMBINED_BYTES / 4));
 
     /** @param end the log's end offset after the append */
     private record Append(List<MembershipRecord> records, int bytes, long end) {}
 
     private final Function<List<MembershipRecord>, CompletableFuture<Boolean>> store;
+    private final Supplier<List<MembershipRecord>> stored;
+    private final int writeBytesMax;
     private final Executor executor;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -66,19 +72,18 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
     /** This field and all following ones are guarded by {@code this}. */
     private final Queue<Append> waiting = new ArrayDeque<>();
 
-    /** The records to replay. */
-    private List<MembershipRecord> stored;
-
     private boolean isWriting;
     private long end;
     private Listener listener;
 
     MembershipLog(
-            List<MembershipRecord> stored,
+            Supplier<List<MembershipRecord>> stored,
             Function<List<MembershipRecord>, CompletableFuture<Boolean>> store,
+            int writeBytesMax,
             Executor executor) {
         this.stored = stored;
         this.store = store;
+        this.writeBytesMax = writeBytesMax;
         this.executor = executor;
     }
 
@@ -87,25 +92,23 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
         return loaded;
     }
 
-    /** Returns whether the coordinator's memory may differ from the stored records, so that it must be replaced. */
-    boolean hasFailed() {
-        return failure.isDone();
+    /** Returns why the coordinator's memory may differ from the stored records, if it may. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure.getNow(null));
     }
 
     /** Stops all writes. */
     void fail(Throwable cause) {
-        failure.complete(cause);
+        failure.complete(Failures.cause(cause));
         loaded.completeExceptionally(new NotCoordinatorException(cause.getMessage()));
     }
 
     @Override
     public synchronized CompletableFuture<LoadSummary> load(
             TopicPartition partition, CoordinatorPlayback<CoordinatorRecord> coordinator) {
-        List<MembershipRecord> records = stored;
-        stored = List.of();
         try {
             GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
-            for (MembershipRecord record : records) {
+            for (MembershipRecord record : stored.get()) {
                 ByteBuffer content = record.content().duplicate();
                 ByteBuffer key = ByteBuffer.wrap(new Unpacker(content).nextBytes());
                 coordinator.replay(
@@ -116,7 +119,7 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
                 end = record.position() + 1;
             }
         } catch (RuntimeException e) {
-            discard(records, e);
+            discard(e);
             return CompletableFuture.failedFuture(e);
         }
         if (end > 0) {
@@ -127,12 +130,19 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
     }
 
     /** Members simply join again and no offset is lost, while a record that cannot be replayed would stop all groups. */
-    private void discard(List<MembershipRecord> records, RuntimeException cause) {
+    private void discard(RuntimeException cause) {
+        List<MembershipRecord> records = stored.get();
         LOG.log(Level.WARNING, "The members of Kafka groups cannot be loaded, and must join again", cause);
-        var unused = store.apply(records.stream()
-                        .map(record -> deletion(record.key(), record.position()))
-                        .toList())
-                .whenComplete((done, ignored) -> fail(cause));
+        CompletableFuture<Boolean> deleted = CompletableFuture.completedFuture(true);
+        for (int from = 0; from < records.size(); from += COMBINED_BYTES / RECORD_BYTES) {
+            List<MembershipRecord> some = records.stream()
+                    .skip(from)
+                    .limit(COMBINED_BYTES / RECORD_BYTES)
+                    .map(record -> deletion(record.key(), record.position()))
+                    .toList();
+            deleted = deleted.thenCompose(done -> store.apply(some));
+        }
+        var unused = deleted.whenComplete((done, ignored) -> fail(cause));
     }
 
     @Override
@@ -146,7 +156,10 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
 
     @Override
     public void deregisterListener(TopicPartition partition, Listener registered) {
-        fail(new NotCoordinatorException("the coordinator was unloaded"));
+        // A shutdown closes this log first. Otherwise the coordinator has found the replayed groups unusable.
+        if (!failure.isDone()) {
+            discard(new IllegalStateException("Kafka's coordinator has unloaded its groups"));
+        }
     }
 
     @Override
@@ -157,21 +170,28 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
     @Override
     public synchronized long append(
             TopicPartition partition, VerificationGuard guard, MemoryRecords batch, short transactionVersion) {
-        if (hasFailed()) {
+        if (failure.isDone()) {
             throw new NotCoordinatorException(failure.join().getMessage());
         }
-        if (batch.sizeInBytes() > APPEND_BYTES_MAX) {
-            throw new RecordTooLargeException("a group's subscriptions and assignments may have %d bytes, found %d"
-                    .formatted(APPEND_BYTES_MAX, batch.sizeInBytes()));
-        }
         List<MembershipRecord> records = new ArrayList<>();
+        long position = end;
         for (Record record : batch.records()) {
             if (record.key().getShort(record.key().position()) != CoordinatorRecordType.OFFSET_COMMIT.id()) {
-                records.add(convert(record, end));
+                records.add(convert(record, position));
             }
-            end++;
+            position++;
         }
-        waiting.add(new Append(records, batch.sizeInBytes(), end));
+        int bytes = records.stream()
+                .mapToInt(record -> RECORD_BYTES + record.content().remaining())
+                .sum();
+        if (bytes > writeBytesMax) {
+            // The coordinator undoes this append, and fails only the requests in it.
+            throw new RecordTooLargeException(
+                    "a group's subscriptions and assignments may have %d bytes, found %d; raise mq.limits.message-bytes-max"
+                            .formatted(writeBytesMax, bytes));
+        }
+        end = position;
+        waiting.add(new Append(records, bytes, end));
         if (!isWriting) {
             isWriting = true;
             executor.execute(() -> writeNext(partition));
@@ -226,14 +246,14 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
     }
 
     private synchronized Append takeWaiting() {
-        isWriting = !waiting.isEmpty() && !hasFailed();
+        isWriting = !waiting.isEmpty() && !failure.isDone();
         if (!isWriting) {
             return null;
         }
         List<MembershipRecord> records = new ArrayList<>();
         int bytes = 0;
         long last = 0;
-        while (!waiting.isEmpty() && bytes < COMBINED_BYTES) {
+        while (!waiting.isEmpty() && (bytes == 0 || bytes + waiting.element().bytes <= COMBINED_BYTES)) {
             Append append = waiting.remove();
             records.addAll(append.records);
             bytes += append.bytes;

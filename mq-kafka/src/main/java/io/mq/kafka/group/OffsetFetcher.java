@@ -5,6 +5,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.kafka.api.Call;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -154,10 +155,11 @@ final class OffsetFetcher {
         return answer;
     }
 
-    private static OffsetFetchResponsePartitions describe(int partition, Optional<GroupOffset> offset) {
+    private static OffsetFetchResponsePartitions describe(int partition, Optional<GroupOffset> stored) {
+        Optional<KafkaOffset> offset = stored.map(KafkaOffset::of);
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
-                .setCommittedOffset(offset.map(GroupOffset::offset).orElse(OffsetFetchResponse.INVALID_OFFSET))
-                .setMetadata(offset.map(GroupOffset::metadata).orElse(OffsetFetchResponse.NO_METADATA));
+                .setCommittedOffset(offset.map(KafkaOffset::offset).orElse(OffsetFetchResponse.INVALID_OFFSET))
+                .setMetadata(offset.map(KafkaOffset::metadata).orElse(OffsetFetchResponse.NO_METADATA));
     }
 }

@@ -71,7 +71,12 @@ final class ClassicMember {
         assertThat(tryJoin()).isEqualTo(Errors.NONE);
         byte[] assignment = Utils.toArray(
                 ConsumerProtocol.serializeAssignment(new Assignment(List.of(new TopicPartition(topic, 0)))));
-        SyncGroupResponseData response = client.call(
+        assertThat(sync(assignment).assignment()).isEqualTo(assignment);
+        return this;
+    }
+
+    SyncGroupResponseData sync(byte[] assignment) {
+        return client.call(
                 new SyncGroupRequestData()
                         .setGroupId(group)
                         .setMemberId(id)
@@ -79,8 +84,6 @@ final class ClassicMember {
                         .setAssignments(List.of(
                                 new SyncGroupRequestAssignment().setMemberId(id).setAssignment(assignment))),
                 3);
-        assertThat(response.assignment()).isEqualTo(assignment);
-        return this;
     }
 
     Errors heartbeat() {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Records;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
+import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.group.SeekRequest;
@@ -16,6 +18,8 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestUsers;
@@ -51,7 +55,9 @@ class CoordinatorTest {
     }
 
     private OptionalLong committed(String group) {
-        return describe(group).partitions().get(0).committed();
+        return groups().offsets(group).stream()
+                .mapToLong(offset -> KafkaOffset.of(offset).offset())
+                .findAny();
     }
 
     private KafkaGroups groups() {
@@ -85,6 +91,7 @@ class CoordinatorTest {
         member.commit(3);
         kafka.restart();
 
+        await().until(() -> groups().members().hasMembers("g"));
         assertThat(member.through(kafka.connect()).heartbeat()).isEqualTo(Errors.NONE);
         assertThat(committed("g")).hasValue(3);
         assertThat(describe("g").partitions().get(0).owner()).isPresent();
@@ -127,6 +134,41 @@ class CoordinatorTest {
     }
 
     @Test
+    void memberHoldsBackTheDeletionOfSettledMessagesBeforeItsFirstCommit() {
+        member("plain").join();
+        kafka.broker()
+                .topics()
+                .alter("t", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+                .join();
+        member("g").join();
+
+        assertThat(committed("plain")).isEmpty();
+        assertThat(committed("g")).hasValue(0);
+    }
+
+    @Test
+    void groupWithoutOffsetsKeepsItsMembersAtTheLimitOfGroups() throws IOException {
+        kafka.set("mq.limits.groups-max=1").restart();
+        ClassicMember member = member("g").join();
+        member("other").commit(0);
+
+        member.join();
+    }
+
+    @Test
+    void groupThatIsTooLargeToStoreDisturbsNoOtherGroup() {
+        ClassicMember bystander = member("other").join();
+        CoordinatorEpoch before = new CoordinatorEpoch(0, 1);
+        ClassicMember member = member("g").join();
+
+        assertThat(member.tryJoin()).isEqualTo(Errors.NONE);
+        assertThat(member.sync(new byte[groups().writeBytesMax()]).errorCode())
+                .isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
+        assertThat(bystander.commit(0)).isEqualTo(Errors.NONE);
+        assertThat(groups().isCurrent(before)).isTrue();
+    }
+
+    @Test
     void queueGroupsAreRefused() {
         kafka.broker().groups().configurer().requireQueue("jobs").join();
         assertThat(member("jobs").tryJoin()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL);
@@ -144,12 +186,16 @@ class CoordinatorTest {
     void membersAreRefusedWhenTheirMemoryIsUsedUp() {
         ClassicMember member = member("g");
         ClassicMember present = member("other").join();
+        ClassicMember outsider = member("third");
+        assertThat(outsider.heartbeat()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(member.heartbeat()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         MemoryAccount account = kafka.broker().memory().account(Share.CONNECTIONS);
         long taken = account.limit() / 4 * 3;
         account.charge(taken);
         assertThat(member.tryJoin()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
-        assertThat(present.heartbeat()).isEqualTo(Errors.NONE);
+        assertThat(outsider.commit(0)).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
+        groups().elect(0).join();
+        await().until(() -> present.heartbeat() == Errors.NONE);
 
         account.release(taken);
         member.join();
@@ -167,6 +213,12 @@ class CoordinatorTest {
         TestUsers.addUser(kafka, "app");
         rule(true, "consume topic:t");
         rule(true, "consume group:g");
+        for (int i = 0; i < 9; i++) {
+            kafka.broker()
+                    .publisher()
+                    .publish(BrokerFixture.request("t", Records.record("m")))
+                    .join();
+        }
         kafka.set("mq.access.sign-in=required").restart();
         RawClient client = kafka.connect();
         TestUsers.plain(client, "app", TestUsers.PASSWORD);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestKafkaCluster;
 import io.mq.kafka.TestKafkaCluster.Member;
@@ -56,15 +56,15 @@ class GroupFailoverTest {
 
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).heartbeat() == Errors.NONE);
-            eventually().untilAsserted(() -> {
-                GroupPartition partition = cluster.leader(shard)
-                        .broker()
-                        .groups()
-                        .describe(group)
-                        .partitions()
-                        .get(0);
-                assertThat(partition.committed()).hasValue(7);
-            });
+            eventually()
+                    .until(() -> KafkaOffset.of(cluster.leader(shard)
+                                            .broker()
+                                            .groups()
+                                            .kafka()
+                                            .offsets(group)
+                                            .get(0))
+                                    .offset()
+                            == 7);
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).commit(3) == Errors.NONE);
             eventually().untilAsserted(() -> {

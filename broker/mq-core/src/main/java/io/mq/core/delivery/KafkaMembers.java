@@ -82,14 +82,46 @@ public final class KafkaMembers {
         Member member = group == null ? null : group.members.get(id);
         if (member == null) {
             ReaderMemory.acquire(memory, MEMBER_BYTES + sentBytes + (group == null ? GROUP_BYTES : 0));
-            member = new Member();
-            member.identity = identity;
+            member = add(name, id, identity);
             member.sentBytes = sentBytes;
-            groups.computeIfAbsent(name, absent -> new Group()).members.put(id, member);
         }
         grow(name, id, sentBytes);
         member.sessionNanos = session.toNanos();
         member.isWaiting = true;
+    }
+
+    /** Adds a member that the coordinator has already, unless it is known. It is charged, but never refused. */
+    public synchronized void adopt(
+            String name, String id, Identity identity, Map<String, List<Integer>> partitions, Duration session) {
+        if (find(name, id) == null) {
+            memory.charge(MEMBER_BYTES + (groups.containsKey(name) ? 0 : GROUP_BYTES));
+            add(name, id, identity).sessionNanos = session.toNanos();
+            assign(name, id, partitions);
+        }
+    }
+
+    /** Charges for a group that the coordinator creates for a commit from outside, or throws like {@link #admit}. */
+    public synchronized void admitEmpty(String name) {
+        if (!groups.containsKey(name)) {
+            ReaderMemory.acquire(memory, GROUP_BYTES);
+        }
+        groups.computeIfAbsent(name, absent -> new Group()).usedNanos = nanoClock.getAsLong();
+    }
+
+    private Member add(String name, String id, Identity identity) {
+        Member member = new Member();
+        member.identity = identity;
+        member.heardNanos = nanoClock.getAsLong();
+        groups.computeIfAbsent(name, absent -> new Group()).members.put(id, member);
+        return member;
+    }
+
+    /** Records through which connection a known member has spoken last. */
+    public synchronized void locate(String name, String id, String client, MemberDescription.Origin origin) {
+        Member member = find(name, id);
+        if (member != null) {
+            member.identity = new Identity(member.identity.instanceId(), client, origin, member.identity.joinedAt());
+        }
     }
 
     /** Raises the charge of a known member to {@code sentBytes}, or throws like {@link #admit}. */

@@ -12,6 +12,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.state.group.GroupOffset;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -69,6 +70,17 @@ public final class KafkaGroupSession {
     public Topic committedTopic(String group, String name) {
         session.requireCommitter(group, name);
         return groups.requireTopic(name);
+    }
+
+    /** {@linkplain KafkaGroups#retain Retains} those of a member's topics that the caller may consume. */
+    public CompletableFuture<Void> retain(String group, Collection<String> topics) {
+        return groups.retain(
+                group,
+                topics.stream()
+                        .filter(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic))
+                        .map(broker.topics()::find)
+                        .flatMap(Optional::stream)
+                        .toList());
     }
 
     /**

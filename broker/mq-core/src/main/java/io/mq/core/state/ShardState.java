@@ -98,7 +98,7 @@ public final class ShardState implements StateMachine {
         groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
-        kafkaGroups = new KafkaGroupState(level, catalog, logs, offsets, backlogs);
+        kafkaGroups = new KafkaGroupState(level, logs, offsets, backlogs);
         compactions = new Compactions(catalog, logs);
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
         logs.usedBy(backlogs);

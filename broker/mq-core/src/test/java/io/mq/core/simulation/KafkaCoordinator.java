@@ -7,7 +7,7 @@ import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.message.PartitionId;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.Violation;
-import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.kafka.KafkaOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,8 +45,11 @@ final class KafkaCoordinator {
         PartitionId partition = new PartitionId(topic.id(), scenario.random.nextInt(topic.partitions()));
         check(
                 partition,
-                world.machine.ask(broker ->
-                        broker.groups().kafka().offset(GROUP, partition).map(GroupOffset::offset)));
+                world.machine.ask(broker -> broker.groups()
+                        .kafka()
+                        .offset(GROUP, partition)
+                        .map(KafkaOffset::of)
+                        .map(KafkaOffset::offset)));
         check(
                 GROUP,
                 world.machine.ask(broker -> broker.groups().kafka().records(current.shard()).stream()

@@ -82,7 +82,8 @@ public final class GroupConfigurer {
         });
     }
 
-    private CompletableFuture<Void> begin(String group, List<Topic> topics) {
+    /** Stores the oldest offset for each partition in which the group has none. */
+    CompletableFuture<Void> begin(String group, List<Topic> topics) {
         CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
         for (Topic topic : topics) {
             begun = begun.thenCompose(done -> starter.begin(group, topic, StartPosition.EARLIEST, stored -> {}));

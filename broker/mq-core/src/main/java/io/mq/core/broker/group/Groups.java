@@ -87,7 +87,7 @@ public final class Groups {
         this.limiter = limiter;
         this.scanner = scanner;
         this.stalls = stalls;
-        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, clock);
+        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, configurer, limits, clock);
     }
 
     public KafkaGroups kafka() {

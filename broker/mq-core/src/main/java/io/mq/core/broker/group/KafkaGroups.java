@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.kafka.CoordinatorEpoch;
@@ -17,6 +18,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.group.GroupOffset;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +43,8 @@ public final class KafkaGroups {
     private final Subscriptions subscriptions;
     private final GroupLimiter limiter;
     private final GroupSequencer sequencer;
+    private final GroupConfigurer configurer;
+    private final Limits limits;
     private final InstantSource clock;
 
     KafkaGroups(
@@ -48,11 +52,15 @@ public final class KafkaGroups {
             Subscriptions subscriptions,
             GroupLimiter limiter,
             GroupSequencer sequencer,
+            GroupConfigurer configurer,
+            Limits limits,
             InstantSource clock) {
         this.shards = shards;
         this.subscriptions = subscriptions;
         this.limiter = limiter;
         this.sequencer = sequencer;
+        this.configurer = configurer;
+        this.limits = limits;
         this.clock = clock;
     }
 
@@ -104,6 +112,11 @@ public final class KafkaGroups {
         return shard(shard).state().kafkaGroups().records();
     }
 
+    /** Returns the most that the records of one {@link #write} may have, which is what fits into any command. */
+    public int writeBytesMax() {
+        return limits.batchBytesMax();
+    }
+
     /** Stores membership records. The caller must wait for the result before its next write, to keep their order. */
     public CompletableFuture<Boolean> write(CoordinatorEpoch coordinator, List<MembershipRecord> records) {
         return Attempts.of(
@@ -126,13 +139,29 @@ public final class KafkaGroups {
      */
     public void admit(String group, String id, KafkaMembers.Identity identity, long sentBytes, Duration session) {
         requireLogGroup(group);
-        limiter.requireCapacityFor(group);
+        if (!members().hasMembers(group)) {
+            limiter.requireCapacityFor(group);
+        }
         members().admit(group, id, identity, sentBytes, session);
         // Subscriptions also adds first and checks second, so two members that join at once cannot both stay.
         if (hasOwnMembers(group)) {
             members().leave(group, id, "");
             throw unusable(group, "has members that are not Kafka clients; stop them first, or use another group");
         }
+    }
+
+    /**
+     * Keeps a topic with {@code delete_settled} from deleting messages that the group has yet to read. Only a group
+     * with offsets holds them back, and Kafka's consumers have none before their first commit.
+     */
+    public CompletableFuture<Void> retain(String group, List<Topic> topics) {
+        return configurer.begin(
+                group,
+                topics.stream()
+                        .filter(topic ->
+                                topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)
+                                        && !shards.state().hasOffsetsInAllPartitions(group, topic))
+                        .toList());
     }
 
     /** Returns whether the group has members that use mq's own APIs. */

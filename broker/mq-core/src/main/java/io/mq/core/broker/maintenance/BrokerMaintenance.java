@@ -17,6 +17,7 @@ import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.transaction.ExpireTransactorsCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.EncryptionSettings;
+import io.mq.core.config.LimitSettings;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.LagScanner;
@@ -80,6 +81,8 @@ public final class BrokerMaintenance {
             long scrubBytesPerSecond,
             Duration scrubInterval,
             Duration producerExpiration,
+            int producersMax,
+            int producerPartitionsMax,
             long encryptionBytesPerSecond,
             long compactionBytesPerSecond) {
 
@@ -93,6 +96,8 @@ public final class BrokerMaintenance {
                     configuration.get(StorageSettings.SCRUB_BYTES_PER_SECOND),
                     configuration.get(StorageSettings.SCRUB_INTERVAL),
                     configuration.get(RetentionSettings.PRODUCER_EXPIRATION),
+                    configuration.get(LimitSettings.PRODUCERS_MAX),
+                    configuration.get(LimitSettings.PRODUCER_PARTITIONS_MAX),
                     configuration.get(EncryptionSettings.BYTES_PER_SECOND),
                     configuration.get(StorageSettings.COMPACTION_BYTES_PER_SECOND));
         }
@@ -246,7 +251,8 @@ public final class BrokerMaintenance {
         expireIdleFor(expiration, this::expireProducers);
         boolean expiresEarly = metadata.needsRoomForTransactors() && mayExpireEarly(TRANSACTOR_IDLE_MIN);
         expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, this::expireTransactors);
-        if (metadata.needsRoomForProducers() && mayExpireEarly(KAFKA_PRODUCER_IDLE_MIN)) {
+        if (metadata.needsRoomForProducers(schedule.producersMax, schedule.producerPartitionsMax)
+                && mayExpireEarly(KAFKA_PRODUCER_IDLE_MIN)) {
             expireIdleFor(KAFKA_PRODUCER_IDLE_MIN, this::expireKafkaProducers);
         }
     }

@@ -43,9 +43,6 @@ public final class MetadataMemory {
     private static final int PRODUCER_BYTES = 200;
     private static final int PRODUCER_PARTITION_BYTES = 400;
 
-    /** A tenth of the default of {@code mq.limits.producers-max}. */
-    private static final int MANY_PRODUCERS = 10_000;
-
     /**
      * The most metadata, in bytes, that a command may add on the basis of the last periodic measurement. A larger
      * addition triggers a new measurement, because the last one may miss recent changes, such as those made by a
@@ -112,9 +109,11 @@ public final class MetadataMemory {
     }
 
     /** Returns whether idle Kafka producers should expire early, because new producers may soon be refused. */
-    public boolean needsRoomForProducers() {
+    public boolean needsRoomForProducers(int producersMax, int sequencesMax) {
         return account.used() > account.limit() / 2
-                || shards.stream().anyMatch(shard -> shard.producers().size() > MANY_PRODUCERS);
+                || shards.stream()
+                        .map(ShardState::producers)
+                        .anyMatch(known -> known.size() > producersMax / 4 || known.sequencesSize() > sequencesMax / 4);
     }
 
     private long transactorBytes() {

@@ -14,7 +14,6 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.message.TopicSetting;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;
@@ -26,7 +25,6 @@ import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableChanges;
-import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -58,7 +56,6 @@ public final class KafkaGroupState implements StatePart {
     private static final int RECORD_BYTES = 250;
 
     private final FeatureLevel numbers;
-    private final Catalog catalog;
     private final Logs logs;
     private final GroupOffsets offsets;
     private final Backlogs backlogs;
@@ -68,9 +65,8 @@ public final class KafkaGroupState implements StatePart {
     private final TableChanges<String, MembershipRecord> changes = new TableChanges<>();
     private final AtomicLong heapBytes = new AtomicLong();
 
-    public KafkaGroupState(FeatureLevel numbers, Catalog catalog, Logs logs, GroupOffsets offsets, Backlogs backlogs) {
+    public KafkaGroupState(FeatureLevel numbers, Logs logs, GroupOffsets offsets, Backlogs backlogs) {
         this.numbers = numbers;
-        this.catalog = catalog;
         this.logs = logs;
         this.offsets = offsets;
         this.backlogs = backlogs;
@@ -151,19 +147,26 @@ public final class KafkaGroupState implements StatePart {
     }
 
     private boolean setOffsets(SetOffsetsCommand command) {
-        List<Offset> existing = command.offsets().stream()
-                .filter(each -> logs.find(each.partition()).isPresent())
+        List<GroupOffset> wanted = command.offsets().stream()
+                .flatMap(each -> logs.find(each.partition()).stream()
+                        .map(log -> toStored(command, each, log.state().end())))
                 .toList();
-        existing.forEach(each -> requireSettable(command, each));
+        wanted.forEach(each -> requireSettable(command, each));
         admit(command.coordinator());
-        for (Offset each : existing) {
-            offsets.set(new GroupOffset(
-                    command.group(), each.partition(), each.offset(), each.metadata(), command.committedAt()));
-        }
+        wanted.forEach(offsets::set);
         return true;
     }
 
-    private void requireSettable(SetOffsetsCommand command, Offset wanted) {
+    private static GroupOffset toStored(SetOffsetsCommand command, Offset wanted, long end) {
+        return new GroupOffset(
+                command.group(),
+                wanted.partition(),
+                Math.min(wanted.offset(), end),
+                new KafkaOffset(wanted.offset(), wanted.metadata()).storedMetadata(end),
+                command.committedAt());
+    }
+
+    private void requireSettable(SetOffsetsCommand command, GroupOffset wanted) {
         String group = command.group();
         if (backlogs.findStored(new QueueId(group, wanted.partition())).isPresent()) {
             throw BrokerException.of(
@@ -177,16 +180,6 @@ public final class KafkaGroupState implements StatePart {
             throw BrokerException.of(
                     Reason.PERMISSION_DENIED,
                     "moving an offset of group '%s' backward needs the permission to seek the group".formatted(group));
-        }
-        Topic topic = catalog.require(wanted.partition().topicId());
-        long end = logs.require(wanted.partition()).state().end();
-        // Messages that arrive below such an offset would be deleted before anyone has read them.
-        if (wanted.offset() > end
-                && topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)) {
-            throw BrokerException.of(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    "topic '%s' deletes settled messages, so a committed offset can be at most its end offset, %d"
-                            .formatted(topic.name(), end));
         }
     }
 

@@ -15,9 +15,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
-import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.kafka.KafkaOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,7 +59,7 @@ class KafkaGroupsTest {
     }
 
     private Optional<Long> committed() {
-        return groups.offset("g", partition).map(GroupOffset::offset);
+        return groups.offset("g", partition).map(KafkaOffset::of).map(KafkaOffset::offset);
     }
 
     private static MembershipRecord record(String key, long position, int bytes) {
@@ -103,8 +101,9 @@ class KafkaGroupsTest {
 
     @Test
     void offsetMovesBackwardOrIsDeletedOnlyWithPermission() {
+        fixture.publish("t", "m");
         set(epoch, 9, false);
-        assertThat(Failures.hasReason(set(epoch, 8, false), Reason.PERMISSION_DENIED))
+        assertThat(Failures.hasReason(set(epoch, 0, false), Reason.PERMISSION_DENIED))
                 .isTrue();
         assertThat(committed()).contains(9L);
 
@@ -113,13 +112,22 @@ class KafkaGroupsTest {
     }
 
     @Test
-    void offsetBeyondTheEndCannotMakeUnreadMessagesCountAsSettled() {
-        fixture.broker()
-                .topics()
-                .alter("t", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+    void offsetBeyondTheEndSkipsNoLaterMessageForMq() {
+        fixture.publish("t", "before");
+        assertThat(set(epoch, 100, true)).isNull();
+        fixture.publish("t", "after");
+
+        assertThat(committed()).contains(100L);
+        RecordingSubscriber subscriber = new RecordingSubscriber(5);
+        fixture.join("g", "c", "t", subscriber);
+        await().until(() -> subscriber.payloads().equals(List.of("after")));
+    }
+
+    @Test
+    void metadataThatLooksLikeAStoredOffsetIsReturnedUnchanged() {
+        groups.setOffsets(epoch, "g", List.of(new Offset(partition, 0, "kafka-offset=7;x")), true)
                 .join();
-        assertThat(set(epoch, 1, true)).hasMessageContaining("at most its end offset");
-        assertThat(committed()).isEmpty();
+        assertThat(groups.offset("g", partition).map(KafkaOffset::of)).contains(new KafkaOffset(0, "kafka-offset=7;x"));
     }
 
     @Test

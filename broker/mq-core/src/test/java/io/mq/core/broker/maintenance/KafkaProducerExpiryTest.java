@@ -16,8 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaProducerExpiryTest {
 
@@ -41,17 +42,21 @@ class KafkaProducerExpiryTest {
                 .isDuplicate();
     }
 
-    @Test
-    void idleKafkaProducersExpireEarlyWhenMemoryIsShort(@TempDir Path directory) throws IOException {
-        try (BrokerFixture fixture =
-                new BrokerFixture(directory.resolve("data")).set("mq.retention.interval", "100ms")) {
+    @ParameterizedTest
+    @CsvSource({"1000, 1000, 50", "4, 1000, 0", "1000, 4, 0"})
+    void idleKafkaProducersExpireEarlyWhenALimitIsNear(
+            String producersMax, String partitionsMax, int usedPercent, @TempDir Path directory) throws IOException {
+        try (BrokerFixture fixture = new BrokerFixture(directory.resolve("data"))
+                .set("mq.retention.interval", "100ms")
+                .set("mq.limits.producers-max", producersMax)
+                .set("mq.limits.producer-partitions-max", partitionsMax)) {
             Broker broker = fixture.start();
             fixture.create("t", 1);
             broker.batchPublisher().start(ProducerOpenRequest.of("t", 2)).join();
             assertThat(remembersKafkaProducer(broker)).isFalse();
             assertThat(remembersOwnProducer(broker)).isFalse();
             MemoryAccount metadata = broker.memory().account(Share.METADATA);
-            metadata.charge(metadata.limit() / 2);
+            metadata.charge(metadata.limit() * usedPercent / 100);
 
             // Each attempt uses the producer, and the two clocks cannot be moved at the same instant.
             await().pollInterval(Duration.ofMillis(300)).until(() -> {
