@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.client.LeasedMessage;
 import io.mq.client.Message;
 import io.mq.client.MqClient;
+import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
 import io.mq.client.WorkerConfig;
 import io.mq.jms.MqXAConnectionFactory;
@@ -140,9 +141,10 @@ class KafkaJavaClientIT extends WithKafka {
         assertThat(rest("GET", "topics/" + name + "/partitions/0/messages/0", ""))
                 .isEqualTo("Größe");
         CompletableFuture<LeasedMessage> worked = new CompletableFuture<>();
-        closedLater(client().worker(WorkerConfig.group(name + "-workers", name).build(), worked::complete));
-        assertThat(worked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).payloadText())
-                .isEqualTo("Größe");
+        QueueWorker worker = closedLater(
+                client().worker(WorkerConfig.group(name + "-workers", name).build(), worked::complete));
+        CompletableFuture.anyOf(worked, worker.ended()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(worked.join().payloadText()).isEqualTo("Größe");
         JMSContext jms = jms();
         jakarta.jms.Message message = jms.createConsumer(jms.createQueue(name)).receive(PATIENCE.toMillis());
         assertThat(message.getBody(String.class)).isEqualTo("Größe");

@@ -260,11 +260,13 @@ final class Operations {
         return Outcome.of(result.errorCode(), result.committedOffset(), result.metadata());
     }
 
+    /** Ignores whether the group existed, because Kafka keeps a group whose only commit it has refused. */
     Outcome deleteGroup(String group) {
         var request = new DeleteGroupsRequestData().setGroupsNames(List.of(group));
-        return Outcome.of(client.call(request, 2, DeleteGroupsResponseData.class)
+        short code = client.call(request, 2, DeleteGroupsResponseData.class)
                 .results()
                 .find(group)
-                .errorCode());
+                .errorCode();
+        return Outcome.of(code == Errors.GROUP_ID_NOT_FOUND.code() ? 0 : code);
     }
 }

@@ -60,7 +60,7 @@ final class RandomOperations {
 
     Step next() {
         int slot = random.nextInt(incarnations.length);
-        String topic = random.nextInt(50) == 0 ? "bad name" : "t%d-%d-%d".formatted(seed, slot, incarnations[slot]);
+        String topic = "t%d-%d-%d".formatted(seed, slot, incarnations[slot]);
         TopicPartition partition =
                 new TopicPartition(topic, random.nextInt(3) == 0 ? random.nextInt(PARTITIONS_MAX) : 0);
         int dice = random.nextInt(100);
@@ -75,11 +75,13 @@ final class RandomOperations {
 
     private Step administer(int slot, String topic) {
         int count = random.nextInt(PARTITIONS_MAX + 1);
-        Map<String, String> settings = pick(SETTINGS);
+        // A request has at most one mistake, because either error would be right for two.
+        Map<String, String> settings = count == 0 ? Map.of() : pick(SETTINGS);
         return switch (random.nextInt(14)) {
             case 0 -> new Step("delete " + topic, on -> on.deleteTopic(topic), () -> incarnations[slot]++);
             case 1, 2 -> new Step("grow %s to %d".formatted(topic, count), on -> on.createPartitions(topic, count));
             case 3, 4 -> new Step("describe " + topic, on -> on.metadata(topic));
+            case 5 -> new Step("create a bad name", on -> on.createTopic("bad name", 1, Map.of()));
             default ->
                 new Step(
                         "create %s with %d partitions, %s".formatted(topic, count, settings),
