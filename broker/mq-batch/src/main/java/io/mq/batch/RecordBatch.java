@@ -321,6 +321,11 @@ public final class RecordBatch {
         return this;
     }
 
+    /** Withdraws the declaration of create times, so that the header is the one that release 0.4 would store. */
+    public void omitCreateTimes() {
+        put(new TimeBound(0, false, declaresNoTtl()));
+    }
+
     private void put(TimeBound bound) {
         bytes.putInt(LEADER_EPOCH_AT, bound.encode());
     }

@@ -8,6 +8,7 @@ import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.transaction.DecideCommand;
@@ -189,6 +190,10 @@ public final class Appender {
     }
 
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
+        if (batch.declaresCreateTimes() && !shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
+            // Such records can arrive unnoticed in a compressed batch, and the broker may then copy them.
+            batch.omitCreateTimes();
+        }
         batch.stampAppendTime(nowMillis);
         RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
         diskSpace.recordWrite(stored.sizeInBytes());
