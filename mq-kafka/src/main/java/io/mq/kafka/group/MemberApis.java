@@ -5,13 +5,11 @@ import io.mq.core.error.Reason;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.kafka.api.ThrottledWarning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -39,14 +37,10 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 /** Joining, staying in and leaving a group, in the classic protocol and in the consumer protocol (KIP-848). */
 final class MemberApis {
 
-    private static final Logger LOG = System.getLogger(MemberApis.class.getName());
-
-    /** Clients may retry a refused join at once. */
-    private static final Duration REFUSAL_LOG_INTERVAL = Duration.ofSeconds(10);
-
     private final GroupRequests requests;
     private final Assignments assignments;
-    private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
+    private final ThrottledWarning refusals =
+            new ThrottledWarning(MemberApis.class, "A Kafka client cannot join its group: {0}");
 
     MemberApis(GroupRequests requests) {
         this.requests = requests;
@@ -107,12 +101,8 @@ final class MemberApis {
     private ApiError refusal(Throwable failure) {
         ApiError error = GroupRequests.errorOf(failure);
         boolean isFull = Failures.hasReason(failure, Reason.LIMIT_REACHED);
-        long now = System.nanoTime();
-        long next = nextRefusalLogNanos.get();
-        if ((isFull || Failures.hasReason(failure, Reason.WRONG_ACK_MODE))
-                && now - next >= 0
-                && nextRefusalLogNanos.compareAndSet(next, now + REFUSAL_LOG_INTERVAL.toNanos())) {
-            LOG.log(Level.WARNING, "A Kafka client cannot join its group: {0}", error.message());
+        if (isFull || Failures.hasReason(failure, Reason.WRONG_ACK_MODE)) {
+            refusals.log(error.message());
         }
         return isFull ? new ApiError(Errors.GROUP_MAX_SIZE_REACHED, error.message()) : error;
     }

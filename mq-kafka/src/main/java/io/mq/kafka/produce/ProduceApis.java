@@ -9,16 +9,13 @@ import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.mq.kafka.api.ThrottledWarning;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -39,14 +36,11 @@ import org.apache.kafka.common.requests.DeleteRecordsResponse;
 /** Serves Produce, InitProducerId and DeleteRecords. Thread-safe. */
 public final class ProduceApis {
 
-    private static final Logger LOG = System.getLogger(ProduceApis.class.getName());
-
-    /** An application that restarts in a loop must not flood the log. */
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
-
     private final Broker broker;
     private final RandomGenerator random = new SecureRandom();
-    private final AtomicLong nextWarningMillis = new AtomicLong();
+    private final ThrottledWarning transactions = new ThrottledWarning(
+            ProduceApis.class,
+            "Refused the transactional id of the Kafka client at {0}, because mq does not support Kafka''s transactions; remove transactional.id, or set processing.guarantee to at_least_once");
 
     public ProduceApis(Broker broker) {
         this.broker = broker;
@@ -71,24 +65,13 @@ public final class ProduceApis {
         if (request.transactionalId() == null) {
             response.setProducerId(random.nextLong(1, Long.MAX_VALUE)).setProducerEpoch((short) 0);
         } else {
-            warnOfTransactions(call);
+            transactions.log(call.clientAddress());
             // librdkafka retries every code that would describe the cause better.
             response.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code())
                     .setProducerId(RecordBatch.NO_PRODUCER_ID)
                     .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
         }
         return CompletableFuture.completedFuture(response);
-    }
-
-    private void warnOfTransactions(Call call) {
-        long now = broker.clock().latest().millis();
-        long next = nextWarningMillis.get();
-        if (now >= next && nextWarningMillis.compareAndSet(next, now + WARNING_INTERVAL.toMillis())) {
-            LOG.log(
-                    Level.WARNING,
-                    "Refused the transactional id of the Kafka client at {0}, because mq does not support Kafka''s transactions; remove transactional.id, or set processing.guarantee to at_least_once",
-                    call.clientAddress());
-        }
     }
 
     private static CompletableFuture<DeleteRecordsResponseData> deleteRecords(

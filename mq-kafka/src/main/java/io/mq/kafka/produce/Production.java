@@ -146,7 +146,7 @@ final class Production {
             try (memory) {
                 if (!append.trySubmit(batchBytesMax)) {
                     append.failed(new RecordTooLargeException(
-                            "the batch has more than %d bytes when uncompressed; lower batch.size, or raise mq.limits.message-bytes-max"
+                            "the batch has more than %d bytes when uncompressed; send smaller records or batches, or raise mq.limits.message-bytes-max"
                                     .formatted(batchBytesMax)));
                 }
             }

@@ -44,9 +44,6 @@ public final class InboundConverter {
     /** The error of the first refused record, or null. */
     private ApiException refusal;
 
-    private long latestCreateMillis = RecordCodec.NO_CREATE_TIME;
-    private boolean lacksCreateTime;
-
     private InboundConverter(Topic topic, int messageBytesMax, long nowMillis) {
         RecordSettings settings = RecordSettings.of(topic);
         this.topic = topic;
@@ -96,9 +93,6 @@ public final class InboundConverter {
             throw new RefusedRecordsException(refusal, refused);
         }
         RecordBatch converted = builder.build();
-        if (latestCreateMillis >= 0) {
-            converted.declareCreateTimes(latestCreateMillis, !lacksCreateTime);
-        }
         if (batch.producerId() != 0) {
             converted.stampProducer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
         }
@@ -182,8 +176,6 @@ public final class InboundConverter {
     private void add(DefaultRecord record, BatchBuilder builder) {
         boolean hasTime = keepsCreateTime && record.timestamp() >= 0;
         long createMillis = hasTime ? record.timestamp() : RecordCodec.NO_CREATE_TIME;
-        latestCreateMillis = Math.max(latestCreateMillis, createMillis);
-        lacksCreateTime |= !hasTime;
         builder.beginRecord(record.key(), record.value(), createMillis);
         for (Header header : record.headers()) {
             builder.addHeader(header.key(), Utils.wrapNullable(header.value()));

@@ -3,6 +3,7 @@ package io.mq.kafka.transport;
 import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.client.ClientSocket;
 import io.mq.core.broker.client.KafkaTraffic;
+import io.mq.kafka.api.ThrottledWarning;
 import io.mq.kafka.auth.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,6 +36,8 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 final class Connection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = System.getLogger(Connection.class.getName());
+    private static final ThrottledWarning MALFORMED =
+            new ThrottledWarning(Connection.class, "Closing the Kafka connection from {0}: {1}");
 
     /** Idempotent producers keep 5 requests in flight. Others gain nothing beyond this number. */
     private static final int PIPELINED_MAX = 128;
@@ -151,7 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             startRequests();
         } catch (RuntimeException e) {
             if (e instanceof InvalidRequestException) {
-                traffic().malformed();
+                malformed(e);
             }
             close(e.getMessage());
             return;
@@ -296,6 +299,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
             socket.config().setAutoRead(false);
             advance();
         });
+    }
+
+    /** Counts and logs a request that cannot be answered. The caller closes the connection. */
+    void malformed(RuntimeException cause) {
+        traffic().malformed();
+        // The messages of Kafka's parsers can repeat what the client sent.
+        MALFORMED.log(
+                clientAddress,
+                cause instanceof OversizedRequestException ? cause.getMessage() : "its request is malformed");
     }
 
     private void close(String reason) {

@@ -92,7 +92,7 @@ final class Exchange implements Call {
                 dispatch(apis);
             }
         } catch (RuntimeException e) {
-            connection.traffic().malformed();
+            connection.malformed(e);
             closeConnection("its request is malformed: " + e.getMessage());
             end(() -> null);
         } catch (Error e) {

@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.errors.InvalidRequestException;
 
 /**
  * Cuts a connection's bytes into frames. It reserves a frame's memory before it reads the frame, and reads at most
@@ -123,7 +122,7 @@ final class FrameReader {
     private Frame allocate(int bytes, Login login, boolean isIdle) {
         int bytesMax = shared.config().frameBytesMax();
         if (bytes <= 0 || bytes > bytesMax) {
-            throw new InvalidRequestException("a request has %d bytes, but the limit is %d".formatted(bytes, bytesMax));
+            throw new OversizedRequestException(bytes, bytesMax);
         }
         if (!login.isAuthenticated() && bytes > UNAUTHENTICATED_BYTES_MAX) {
             // A client with a certificate may begin with a large Produce request.
