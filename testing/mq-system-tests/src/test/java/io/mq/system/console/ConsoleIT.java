@@ -158,6 +158,16 @@ class ConsoleIT {
     }
 
     @Test
+    void tombstoneIsShownAndPublishedAgain() throws IOException {
+        new RecordConsoleChecks(browser, api).tombstoneIsShownAndPublishedAgain();
+    }
+
+    @Test
+    void tombstoneKeepsItsFieldsInAnEdit() {
+        new RecordConsoleChecks(browser, api).editKeepsWhatTheFormDoesNotShow();
+    }
+
+    @Test
     void payloadIsDecodedAsProtobuf() throws Exception {
         new PayloadConsoleChecks(browser, api).protobufIsDecoded(directory);
     }
