@@ -26,7 +26,8 @@ final class Census {
     private static final Pattern SEGMENT = Pattern.compile("/data/shards/\\d+/topics/.*-(\\d+)/([\\d.]+)/[^/]+\\.log");
     private static final Pattern MANIFEST_END = Pattern.compile("end ([0-9a-f]+)\n\\z");
     private static final Pattern TIERED = Pattern.compile("\\w+/tier/(\\d+)/(\\d+)/(\\d+)-(\\d+)-.*");
-    private static final Pattern OBJECT = Pattern.compile("\\w+/(tier|backup)/(\\d+)/([\\d.]+)/.*-(\\p{XDigit}+)");
+    private static final Pattern OBJECT =
+            Pattern.compile("\\w+/(tier|backup)/(\\d+)/([\\d.]+)/.*-(\\p{XDigit}+)(-t\\d+)?");
 
     /** The number of local files with each offset. A cleaned segment and its inputs coexist for a while. */
     private final Map<Position, Integer> local = new HashMap<>();
