@@ -121,7 +121,7 @@ public final class KafkaGroupSession {
                         coordinator,
                         group,
                         partitions.stream()
-                                .map(each -> new Offset(each, -1, ""))
+                                .map(each -> new Offset(each, Offset.DELETED, ""))
                                 .toList(),
                         true));
     }

@@ -88,7 +88,11 @@ final class KafkaCoordinator {
                 "set the Kafka offset of " + partition + " to " + offset,
                 broker -> broker.groups()
                         .kafka()
-                        .setOffsets(current, GROUP, List.of(new Offset(partition, offset, "")), true));
+                        .setOffsets(
+                                current,
+                                GROUP,
+                                List.of(new Offset(partition, offset < 0 ? Offset.DELETED : offset, "")),
+                                true));
         written(partition, offset, reply.isOk() && reply.value().isEmpty());
     }
 

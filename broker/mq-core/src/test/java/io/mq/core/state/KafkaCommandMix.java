@@ -27,7 +27,8 @@ final class KafkaCommandMix {
                 new SetOffsetsCommand(
                         coordinator,
                         group,
-                        List.of(new Offset(partition, random.nextInt(60) - 10, "note")),
+                        List.of(new Offset(
+                                partition, random.nextInt(6) == 0 ? Offset.DELETED : random.nextInt(60) - 10, "note")),
                         random.nextBoolean(),
                         now);
         };

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Commits a group's offsets in one shard by Kafka's rules: an offset may move backward, or lie beyond the partition's
- * end. Partitions that no longer exist are skipped.
+ * Commits a group's offsets in one shard by Kafka's rules: an offset may move backward, or lie outside the
+ * partition. Partitions that no longer exist are skipped.
  *
  * @param mayRewind whether the caller may move an offset backward or delete it
  */
@@ -22,8 +22,12 @@ public record SetOffsetsCommand(
         CoordinatorEpoch coordinator, String group, List<Offset> offsets, boolean mayRewind, Instant committedAt)
         implements Command<Boolean> {
 
-    /** @param offset the next offset that the group will read; negative to delete the committed offset */
+    /** @param offset the next offset that the group will read; {@link #DELETED} to delete the committed offset */
     public record Offset(PartitionId partition, long offset, String metadata) {
+
+        /** Other negative values are stored. For example, kafkajs commits -2 to reset a group to the earliest offset. */
+        public static final long DELETED = Long.MIN_VALUE;
+
         public Offset {
             metadata = Packer.asStored(metadata);
         }
@@ -43,7 +47,7 @@ public record SetOffsetsCommand(
         return new CommandTraits(
                 List.of(),
                 budget -> budget.reserveOffsets(offsets.stream()
-                        .filter(each -> each.offset >= 0)
+                        .filter(each -> each.offset != Offset.DELETED)
                         .mapToLong(each -> budget.offsetGrowth(group, each.partition, each.metadata))
                         .sum()),
                 QueueGrowth.NONE,

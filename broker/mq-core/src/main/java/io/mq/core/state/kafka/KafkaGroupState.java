@@ -25,6 +25,7 @@ import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableChanges;
+import io.mq.core.storage.LogState;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -148,8 +149,7 @@ public final class KafkaGroupState implements StatePart {
 
     private boolean setOffsets(SetOffsetsCommand command) {
         List<GroupOffset> wanted = command.offsets().stream()
-                .flatMap(each -> logs.find(each.partition()).stream()
-                        .map(log -> toStored(command, each, log.state().end())))
+                .flatMap(each -> logs.find(each.partition()).stream().map(log -> toStored(command, each, log.state())))
                 .toList();
         wanted.forEach(each -> requireSettable(command, each));
         admit(command.coordinator());
@@ -157,12 +157,13 @@ public final class KafkaGroupState implements StatePart {
         return true;
     }
 
-    private static GroupOffset toStored(SetOffsetsCommand command, Offset wanted, long end) {
+    private static GroupOffset toStored(SetOffsetsCommand command, Offset wanted, LogState log) {
+        long stored = wanted.offset() < 0 ? log.start() : Math.min(wanted.offset(), log.end());
         return new GroupOffset(
                 command.group(),
                 wanted.partition(),
-                Math.min(wanted.offset(), end),
-                new KafkaOffset(wanted.offset(), wanted.metadata()).storedMetadata(end),
+                wanted.offset() == Offset.DELETED ? -1 : stored,
+                new KafkaOffset(wanted.offset(), wanted.metadata()).metadataFor(stored),
                 command.committedAt());
     }
 

@@ -107,7 +107,7 @@ class KafkaGroupsTest {
                 .isTrue();
         assertThat(committed()).contains(9L);
 
-        assertThat(set(epoch, -1, true)).isNull();
+        assertThat(set(epoch, Offset.DELETED, true)).isNull();
         assertThat(fixture.broker().groups().names()).isEmpty();
     }
 
@@ -121,6 +121,15 @@ class KafkaGroupsTest {
         RecordingSubscriber subscriber = new RecordingSubscriber(5);
         fixture.join("g", "c", "t", subscriber);
         await().until(() -> subscriber.payloads().equals(List.of("after")));
+    }
+
+    @Test
+    void negativeOffsetIsKeptForKafkaClientsAndSkipsNothingForMq() {
+        fixture.publish("t", "m");
+        set(epoch, -2, true);
+
+        assertThat(committed()).contains(-2L);
+        assertThat(fixture.broker().groups().describe("g").lag()).isEqualTo(1);
     }
 
     @Test
