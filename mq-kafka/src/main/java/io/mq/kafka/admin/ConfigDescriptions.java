@@ -59,7 +59,8 @@ final class ConfigDescriptions {
                     for (DescribeConfigsResource resource : request.resources()) {
                         DescribeConfigsResult result = new DescribeConfigsResult()
                                 .setResourceType(resource.resourceType())
-                                .setResourceName(resource.resourceName());
+                                .setResourceName(resource.resourceName())
+                                .setErrorMessage(null);
                         try {
                             result.setConfigs(entries(call, resource).stream()
                                     .filter(entry -> isWanted(resource, entry))

@@ -5,6 +5,7 @@ import io.mq.core.access.AccessPolicy;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -33,6 +34,12 @@ public interface MetadataBudget {
 
     /** Returns by how many bytes storing an offset would grow the metadata. May be negative. Reserves nothing. */
     long offsetGrowth(String group, PartitionId partition, String metadata);
+
+    /**
+     * Returns the bytes for the partitions that get no offset, in those of the partitions' topics that the group begins
+     * to read. Reserves nothing.
+     */
+    long readerGrowth(String group, List<PartitionId> partitions);
 
     /** Reserves a sum of {@link #offsetGrowth} results. */
     long reserveOffsets(long bytes);

@@ -17,9 +17,12 @@ import io.mq.core.state.StateView;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.group.GroupOffsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Limits the heap used by metadata: topics, groups, offsets, producers, access entries and tiered segments. The
@@ -37,6 +40,9 @@ public final class MetadataMemory {
 
     /** The heap usage per character of a filter, which is kept both as text and as a parsed expression. */
     private static final int FILTER_CHAR_BYTES = 20;
+
+    /** The statistics have a row for every partition of a topic that a group reads, even if it has no offset there. */
+    private static final int MISSING_OFFSET_BYTES = 300;
 
     private static final int TIERED_SEGMENT_BYTES = 150;
     private static final int TRANSACTOR_BYTES = 120;
@@ -89,6 +95,10 @@ public final class MetadataMemory {
                     + (long) shard.transactors().size() * TRANSACTOR_BYTES
                     + (long) shard.producers().size() * PRODUCER_BYTES
                     + (long) shard.producers().sequencesSize() * PRODUCER_PARTITION_BYTES;
+            for (Topic topic : shard.catalog().topics()) {
+                bytes += missingOffsetsBytes(
+                        topic, shard.offsets().readers().missingOffsets(topic.id(), partitionsIn(shard, topic)));
+            }
             bytes += shard.logs().all().stream()
                             .mapToLong(log -> log.tier().count())
                             .sum()
@@ -97,6 +107,20 @@ public final class MetadataMemory {
         bytes += state.groupSettings().mapToLong(MetadataMemory::bytes).sum();
         storedBytes.addAndGet(bytes - before);
         account.release(before - bytes);
+    }
+
+    private int partitionsIn(ShardState shard, Topic topic) {
+        int number = shards.indexOf(shard);
+        return topic.shards() == 1
+                ? topic.partitions()
+                : (int) IntStream.range(0, topic.partitions())
+                        .filter(partition -> topic.shardOf(partition) == number)
+                        .count();
+    }
+
+    /** A group that lacks offsets in one shard may have none at all in the others, which therefore cannot count them. */
+    private static long missingOffsetsBytes(Topic topic, long missingInShard) {
+        return missingInShard * topic.shards() * MISSING_OFFSET_BYTES;
     }
 
     public boolean isNearlyFull() {
@@ -251,6 +275,19 @@ public final class MetadataMemory {
                             .find(group, partition)
                             .map(present -> GroupOffsets.heapBytes(group, present.metadata()))
                             .orElse(0L);
+        }
+
+        @Override
+        public long readerGrowth(String group, List<PartitionId> partitions) {
+            Map<Integer, Long> byNewTopic = partitions.stream()
+                    .filter(partition -> !shard.offsets().readers().reads(group, partition.topicId()))
+                    .collect(Collectors.groupingBy(PartitionId::topicId, Collectors.counting()));
+            return byNewTopic.entrySet().stream()
+                    .mapToLong(each -> state.topic(each.getKey())
+                            .map(topic -> missingOffsetsBytes(
+                                    topic, Math.max(0, partitionsIn(shard, topic) - each.getValue())))
+                            .orElse(0L))
+                    .sum();
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.MetadataBudget;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
@@ -44,15 +45,17 @@ public record SetOffsetsCommand(
 
     @Override
     public CommandTraits traits() {
-        return new CommandTraits(
-                List.of(),
-                budget -> budget.reserveOffsets(offsets.stream()
-                        .filter(each -> each.offset != Offset.DELETED)
+        return new CommandTraits(List.of(), this::reserveIn, QueueGrowth.NONE, Reserve.IF_SMALL, OptionalLong.empty());
+    }
+
+    private long reserveIn(MetadataBudget budget) {
+        List<Offset> stored =
+                offsets.stream().filter(each -> each.offset != Offset.DELETED).toList();
+        return budget.reserveOffsets(budget.readerGrowth(
+                        group, stored.stream().map(Offset::partition).toList())
+                + stored.stream()
                         .mapToLong(each -> budget.offsetGrowth(group, each.partition, each.metadata))
-                        .sum()),
-                QueueGrowth.NONE,
-                Reserve.IF_SMALL,
-                OptionalLong.empty());
+                        .sum());
     }
 
     @Override

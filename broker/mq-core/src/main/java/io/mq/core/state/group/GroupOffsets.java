@@ -97,6 +97,7 @@ public final class GroupOffsets implements StatePart {
     /** The assignment generations. A generation exists only if the group has an offset in the partition. */
     private final Generations generations = new Generations();
 
+    private final TopicReaders readers = new TopicReaders();
     private final AtomicLong heapBytes = new AtomicLong();
 
     public GroupOffsets(
@@ -128,6 +129,10 @@ public final class GroupOffsets implements StatePart {
 
     public boolean contains(String group) {
         return byGroup.containsKey(group);
+    }
+
+    public TopicReaders readers() {
+        return readers;
     }
 
     /** Returns the estimated heap size of all offsets. */
@@ -293,6 +298,7 @@ public final class GroupOffsets implements StatePart {
 
     private void forget(GroupOffset offset) {
         heapBytes.addAndGet(-heapBytes(offset));
+        readers.count(offset, -1);
         changes.remove(offset.key());
         generations.forget(offset.key());
         backlogs.get().forget(new QueueId(offset.group(), offset.partition()));
@@ -317,6 +323,9 @@ public final class GroupOffsets implements StatePart {
         GroupOffset replaced = byGroup.computeIfAbsent(offset.group(), g -> new ConcurrentHashMap<>())
                 .put(offset.partition(), offset);
         heapBytes.addAndGet(heapBytes(offset) - heapBytes(replaced));
+        if (replaced == null) {
+            readers.count(offset, 1);
+        }
     }
 
     @Override
@@ -348,6 +357,7 @@ public final class GroupOffsets implements StatePart {
     public void clear() {
         byGroup.clear();
         heapBytes.set(0);
+        readers.clear();
         generations.clear();
     }
 }

@@ -13,6 +13,7 @@ import io.mq.core.delivery.MemberDescription.Origin;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.state.kafka.KafkaOffset;
@@ -130,6 +131,27 @@ class KafkaGroupsTest {
 
         assertThat(committed()).contains(-2L);
         assertThat(fixture.broker().groups().describe("g").lag()).isEqualTo(1);
+    }
+
+    @Test
+    void partitionsWithoutAnOffsetAreChargedUntilTheGroupIsDeleted() throws IOException {
+        fixture.create("wide", 100);
+        partition = groups.requireTopic("wide").partition(0);
+        long before = fixture.restart().memory().account(Share.METADATA).used();
+        groups = fixture.broker().groups().kafka();
+        MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
+
+        long taken = metadata.limit() - before - 20_000;
+        metadata.charge(taken);
+        assertThat(Failures.hasReason(set(epoch, 0, false), Reason.LIMIT_REACHED))
+                .isTrue();
+        metadata.release(taken);
+        assertThat(set(epoch, 0, false)).isNull();
+
+        MemoryAccount measured = fixture.restart().memory().account(Share.METADATA);
+        assertThat(measured.used()).isGreaterThan(before + 99 * 300);
+        fixture.broker().groups().delete("g").join();
+        await().until(() -> measured.used() == before);
     }
 
     @Test
