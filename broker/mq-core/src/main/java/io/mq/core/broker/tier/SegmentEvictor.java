@@ -96,7 +96,7 @@ final class SegmentEvictor {
 
     /** Implements {@link ShardData.EarlyEviction}. */
     void evictEarly(Shard shard, List<TieredSegment> rows, ShardData.Need isNeeded) throws IOException {
-        Transfers.forEach(rows, row -> {
+        Transfers.Transfer<TieredSegment> eviction = row -> {
             PartitionId id = row.partition();
             Optional<Topic> topic = shard.state().catalog().find(id.topicId());
             Optional<SegmentLog> log =
@@ -105,7 +105,11 @@ final class SegmentEvictor {
                 Action erasure = () -> shard.data().checkpointer().eraseCopy(log.get(), row);
                 evict(new TieredLog(shard, topic.get(), id, log.get()), row, erasure);
             }
-        });
+        };
+        // One copy often makes enough room. In parallel, a newer one could then go instead of the oldest.
+        int first = Math.min(1, rows.size());
+        Transfers.forEach(rows.subList(0, first), eviction);
+        Transfers.forEach(rows.subList(first, rows.size()), eviction);
     }
 
     private void evict(TieredLog log, TieredSegment segment, Action removal) throws IOException {
