@@ -18,6 +18,7 @@ import io.mq.kafka.api.KafkaErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.EndpointType;
@@ -57,10 +58,11 @@ public final class MetadataApis {
                     Optional.of(topic));
         }
 
+        /** An unknown id gets an empty name, because Java's consumer stops refreshing its metadata after a null one. */
         static Found error(MetadataRequestTopic wanted, Errors error) {
             return new Found(
                     new MetadataResponseTopic()
-                            .setName(wanted.name())
+                            .setName(Objects.toString(wanted.name(), ""))
                             .setTopicId(wanted.topicId())
                             .setErrorCode(error.code()),
                     Optional.empty());

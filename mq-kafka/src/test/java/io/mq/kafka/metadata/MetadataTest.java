@@ -48,6 +48,7 @@ class MetadataTest {
 
     private static List<Errors> errors(MetadataRequestData request) {
         MetadataResponseData response = kafka.connect().call(request, 12);
+        assertThat(response.topics()).allMatch(topic -> topic.name() != null);
         return response.topics().stream()
                 .map(topic -> Errors.forCode(topic.errorCode()))
                 .toList();
