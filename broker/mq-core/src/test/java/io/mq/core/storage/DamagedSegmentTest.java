@@ -24,7 +24,7 @@ class DamagedSegmentTest {
 
     private static final int RECORDS = 56;
 
-    private static final BatchEncryption NO_KEYS = new BatchEncryption() {
+    static final BatchEncryption NO_KEYS = new BatchEncryption() {
         @Override
         public boolean isAuthentic(RecordBatch batch) {
             return true;

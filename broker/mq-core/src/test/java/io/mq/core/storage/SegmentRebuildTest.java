@@ -5,7 +5,6 @@ import static io.mq.core.storage.Cleanings.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.mq.batch.RecordBatch;
 import io.mq.core.file.SimulatedDisk.Operation;
 import io.mq.core.file.SimulatedDisk.Survival;
 import java.io.ByteArrayInputStream;
@@ -24,18 +23,6 @@ class SegmentRebuildTest {
 
     private static final int RECORDS = 70;
 
-    private static final BatchEncryption PLAIN = new BatchEncryption() {
-        @Override
-        public boolean isAuthentic(RecordBatch batch) {
-            return true;
-        }
-
-        @Override
-        public RecordBatch convert(RecordBatch batch, boolean isEncrypted) {
-            return batch;
-        }
-    };
-
     private LogFixture own;
     private LogFixture other;
     private LogState checkpoint;
@@ -52,7 +39,7 @@ class SegmentRebuildTest {
     private DamagedSegment surveyed(long offset) throws IOException {
         own.log().damage().report(offset, new IOException("suspect"));
         DamagedSegment damaged = own.damaged().get(0);
-        damaged.survey(PLAIN);
+        damaged.survey(DamagedSegmentTest.NO_KEYS);
         return damaged;
     }
 
@@ -63,7 +50,7 @@ class SegmentRebuildTest {
             other.log().damage().readBatches(offset, horizon, 0, target);
             return new ByteArrayInputStream(bytes, 0, target.position());
         };
-        try (SegmentRewrite rebuilt = damaged.rebuild(version, PLAIN, false)) {
+        try (SegmentRewrite rebuilt = damaged.rebuild(version, DamagedSegmentTest.NO_KEYS, false)) {
             assertThat(rebuilt.tryReplace()).isTrue();
         }
         own.log().deleteObsolete();
