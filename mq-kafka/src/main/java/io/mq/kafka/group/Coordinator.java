@@ -3,6 +3,7 @@ package io.mq.kafka.group;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.error.Deployment;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetricsImpl;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
@@ -26,6 +28,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.SystemTimer;
@@ -38,6 +41,15 @@ import org.apache.kafka.server.util.timer.SystemTimerReaper;
  * <p>Thread-safe.
  */
 final class Coordinator implements AutoCloseable {
+
+    static {
+        // Kafka's metrics add a shutdown hook when their class loads. It would keep an undeployed mq in memory.
+        if (Deployment.contains(Exit.class)) {
+            Exit.setShutdownHookAdder((name, hook) -> {});
+            var unused = KafkaYammerMetrics.defaultRegistry();
+            Exit.resetShutdownHookAdder();
+        }
+    }
 
     /** Only share groups ask for offsets. */
     private static final class NoOffsets implements PartitionMetadataClient {
