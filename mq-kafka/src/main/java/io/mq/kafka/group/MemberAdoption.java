@@ -3,23 +3,28 @@ package io.mq.kafka.group;
 import io.mq.core.broker.Broker;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription.Origin;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 
-/**
- * Adds members that Kafka's coordinator already has to {@link KafkaMembers}, such as those that it has loaded. The
- * coordinator ignores the context of the requests that this class makes, so they have none.
- */
+/** Adds members that Kafka's coordinator already has to {@link KafkaMembers}, such as those that it has loaded. */
 record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
 
     CompletableFuture<Void> adoptAll() {
         return coordinator
-                .listGroups(null, new ListGroupsRequestData())
+                .listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
                 .thenCompose(listing -> adopt(
                         listing.groups().stream().map(ListedGroup::groupId).toList()));
     }
@@ -27,7 +32,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
     CompletableFuture<Void> adopt(List<String> groups) {
         Assignments assignments = new Assignments(broker.topics());
         CompletableFuture<Void> classic = coordinator
-                .describeGroups(null, groups)
+                .describeGroups(context(ApiKeys.DESCRIBE_GROUPS), groups)
                 .thenAccept(described -> described.forEach(group -> group.members()
                         .forEach(member -> adopt(
                                 group.groupId(),
@@ -35,7 +40,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
                                 identity(member.groupInstanceId(), member.clientHost(), member.clientId()),
                                 assignments.of(group.protocolType(), member.memberAssignment())))));
         CompletableFuture<Void> modern = coordinator
-                .consumerGroupDescribe(null, groups)
+                .consumerGroupDescribe(context(ApiKeys.CONSUMER_GROUP_DESCRIBE), groups)
                 .thenAccept(described -> described.forEach(group -> group.members()
                         .forEach(member -> adopt(
                                 group.groupId(),
@@ -43,6 +48,19 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
                                 identity(member.instanceId(), member.clientHost(), member.clientId()),
                                 assignments.of(member.assignment())))));
         return CompletableFuture.allOf(classic, modern);
+    }
+
+    /** The coordinator reads a request's version to choose how it reports a group that uses the other protocol. */
+    private static RequestContext context(ApiKeys api) {
+        return new RequestContext(
+                new RequestHeader(api, api.latestVersion(), "", 0),
+                "",
+                InetAddress.getLoopbackAddress(),
+                KafkaPrincipal.ANONYMOUS,
+                ListenerName.forSecurityProtocol(SecurityProtocol.PLAINTEXT),
+                SecurityProtocol.PLAINTEXT,
+                ClientInformation.EMPTY,
+                false);
     }
 
     private KafkaMembers.Identity identity(String instanceId, String host, String clientId) {

@@ -28,12 +28,18 @@ import org.apache.kafka.common.Uuid;
  */
 public final class KafkaNodes implements AutoCloseable {
 
-    /** Far longer than a commit takes. A shard without a leader delays requests about other shards by no more. */
-    private static final long CATCH_UP_MILLIS_MAX = 1_000;
+    /** Far longer than a leader takes to commit. */
+    private static final long COMMIT_MILLIS_MAX = 1_000;
 
     private final Broker broker;
     private final KafkaDirectory directory;
     private final String zone;
+
+    /**
+     * A follower may learn of a commit only from the next heartbeat, and may need two commits to catch up. Two heartbeat
+     * intervals are one election timeout. A shard without a leader delays requests about other shards by no more.
+     */
+    private final long catchUpMillisMax;
 
     /** Empty for a single node that listens on all interfaces. It advertises the address that each client has used. */
     private final Optional<HostAndPort> advertised;
@@ -42,6 +48,8 @@ public final class KafkaNodes implements AutoCloseable {
         this.broker = broker;
         this.directory = broker.status().kafkaDirectory();
         this.zone = configuration.get(ClusterSettings.ZONE);
+        this.catchUpMillisMax = COMMIT_MILLIS_MAX
+                + configuration.get(ClusterSettings.ELECTION_TIMEOUT).toMillis();
         this.advertised = advertised(configuration, boundAddress.get());
         directory.advertise(advertised);
         broker.status().addWarningSource(this::leadersWithoutListener);
@@ -91,7 +99,7 @@ public final class KafkaNodes implements AutoCloseable {
     public CompletableFuture<Boolean> tryCatchUp(Call call) {
         return broker.caughtUp()
                 .handle((done, failure) -> failure == null)
-                .completeOnTimeout(false, CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, catchUpMillisMax, TimeUnit.MILLISECONDS)
                 .thenApplyAsync(isCaughtUp -> isCaughtUp, call.worker());
     }
 

@@ -137,7 +137,7 @@ class LauncherIT {
                         call -> assertThat(call).endsWith("-Pslow -DskipUnitTests verify -q"));
         assertThat(home.resolve("apt"))
                 .content()
-                .contains("--no-install-recommends chromium chromium-driver shellcheck nodejs npm")
+                .contains("--no-install-recommends chromium chromium-driver kcat shellcheck nodejs npm")
                 .contains("protobuf-compiler-grpc libprotobuf-dev mypy flake8 -qq");
         assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
     }
