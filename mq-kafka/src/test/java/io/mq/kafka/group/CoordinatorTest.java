@@ -28,6 +28,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -96,6 +98,24 @@ class CoordinatorTest {
         assertThat(committed("g")).hasValue(3);
         assertThat(describe("g").partitions().get(0).owner()).isPresent();
         assertThat(member.commit(4)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void classicMemberIsLoadedBesideAGroupOfTheConsumerProtocol() throws IOException {
+        member("g").join().commit(3);
+        ConsumerGroupHeartbeatRequestData join = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("modern")
+                .setMemberId("m")
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of("t"))
+                .setTopicPartitions(List.of());
+        var joined = (ConsumerGroupHeartbeatResponseData) kafka.connect().call(join, join.highestSupportedVersion());
+        assertThat(Errors.forCode(joined.errorCode())).isEqualTo(Errors.NONE);
+
+        kafka.restart();
+
+        await().until(() ->
+                groups().members().hasMembers("modern") && groups().members().hasMembers("g"));
     }
 
     @Test
