@@ -23,7 +23,7 @@ import java.util.OptionalLong;
  * @param localRetention how long the nodes keep segments that are in the object store; empty without tiered storage
  * @param deleteSettled whether a message is deleted once every group of the topic has settled or committed it
  * @param cleanup whether and how the topic is compacted
- * @param kafkaConfig the settings that Kafka clients have made and that have no component here; read-only
+ * @param kafkaConfig the settings that Kafka clients have made and that have no component here
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -212,6 +212,7 @@ public record TopicSettings(
         keepUnsettled.ifPresent(config::setKeepUnsettled);
         deleteSettled.ifPresent(config::setDeleteSettled);
         cleanup.addTo(config);
+        config.putAllKafkaConfig(kafkaConfig);
         if (localRetention.equals(Optional.of(ALWAYS_LOCAL))) {
             config.setRemoveLocalRetention(true);
         } else {

@@ -5,6 +5,7 @@ import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.proto.RetiredMasterKey;
@@ -62,7 +63,8 @@ public final class TopicMessages {
                         Times.optional(
                                 "config.compaction_lag_max",
                                 config.hasCompactionLagMax(),
-                                config.getCompactionLagMax()));
+                                config.getCompactionLagMax()))
+                .withOptional(TopicSetting.KAFKA_CONFIG, KafkaTopicConfig.fromRequest(config.getKafkaConfigMap()));
     }
 
     private static Optional<CleanupPolicy> policy(io.mq.proto.CleanupPolicy policy) {

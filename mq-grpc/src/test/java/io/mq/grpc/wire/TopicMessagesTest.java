@@ -16,14 +16,7 @@ class TopicMessagesTest {
 
             assertThat(TopicMessages.config(TopicMessages.toProto(config)))
                     .as(setting.name())
-                    .isEqualTo(setting == TopicSetting.KAFKA_CONFIG ? TopicConfig.DEFAULTS : config);
+                    .isEqualTo(config);
         }
-    }
-
-    @Test
-    void kafkaSettingsAreShown() {
-        assertThat(TopicMessages.toProto(TopicConfigs.sample(TopicSetting.KAFKA_CONFIG))
-                        .getKafkaConfigMap())
-                .containsEntry("preallocate", "true");
     }
 }

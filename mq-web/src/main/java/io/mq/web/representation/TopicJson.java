@@ -87,7 +87,7 @@ public final class TopicJson {
             @Schema(
                     nullable = true,
                     description =
-                            "The settings that Kafka clients have made and that have no member here; ignored in a request")
+                            "Kafka's topic settings that have no member here. A request changes those that it names, without validating them, and an empty value removes one")
             Map<String, String> kafkaConfig) {
 
         public static TopicConfig read(TopicSettings config) {
@@ -124,7 +124,10 @@ public final class TopicJson {
                             compactionSpan("config.compactionLagMin", config.compactionLagMin))
                     .withOptional(
                             TopicSetting.COMPACTION_LAG_MAX,
-                            compactionSpan("config.compactionLagMax", config.compactionLagMax));
+                            compactionSpan("config.compactionLagMax", config.compactionLagMax))
+                    .withOptional(
+                            TopicSetting.KAFKA_CONFIG,
+                            Optional.ofNullable(config.kafkaConfig).flatMap(KafkaTopicConfig::fromRequest));
         }
 
         /** Parses a duration in which zero means no time. */

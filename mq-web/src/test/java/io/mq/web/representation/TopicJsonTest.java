@@ -77,15 +77,8 @@ class TopicJsonTest {
 
             assertThat(TopicSettings.read(TopicSettings.of(config)))
                     .as(setting.name())
-                    .isEqualTo(setting == TopicSetting.KAFKA_CONFIG ? TopicConfig.DEFAULTS : config);
+                    .isEqualTo(config);
         }
-    }
-
-    @Test
-    void kafkaSettingsAreShown() {
-        assertThat(TopicSettings.of(TopicConfigs.sample(TopicSetting.KAFKA_CONFIG))
-                        .kafkaConfig())
-                .containsEntry("preallocate", "true");
     }
 
     @Test

@@ -20,6 +20,11 @@ public record KafkaTopicConfig(SortedMap<String, String> values) {
         values = Collections.unmodifiableSortedMap(stored);
     }
 
+    /** Returns the change that a request asks for. An empty map changes nothing, because protobuf cannot omit one. */
+    public static Optional<KafkaTopicConfig> fromRequest(Map<String, String> values) {
+        return values.isEmpty() ? Optional.empty() : Optional.of(new KafkaTopicConfig(new TreeMap<>(values)));
+    }
+
     public Optional<String> find(String name) {
         return Optional.ofNullable(values.get(name));
     }

@@ -47,10 +47,6 @@ final class RestoredSettings {
      */
     Json afterRestoring(Json topic, Duration elapsed, SavedGroups groups) {
         Json config = new Json(saved.members().deepCopy()).with("localRetention", null);
-        if (config.has("kafkaConfig")) {
-            notes.accept("Skipped %s, which only a Kafka client can set.".formatted(config.text("kafkaConfig")));
-            config.with("kafkaConfig", null);
-        }
         // A topic's own setting can be changed but not removed, so a suspended default stays with the topic.
         for (String name : whileRestoring().names()) {
             if (!config.has(name)) {

@@ -22,6 +22,15 @@ class RestoredSettingsTest {
                 .orElseThrow();
     }
 
+    @Test
+    void kafkaSettingsAreRestored() {
+        Json saved = json("'kafkaConfig':{'compression.type':'gzip'}");
+
+        assertThat(new RestoredSettings(saved, Json.empty(), notes::add)
+                        .afterRestoring(TOPIC, Duration.ZERO, new SavedGroups(List.of())))
+                .isEqualTo(saved);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             # saved              | node's default        | while restoring       | afterwards
