@@ -178,10 +178,10 @@ class LoginTest {
     }
 
     @Test
-    void saslRequestsOutOfOrderAreRefused() {
+    void saslRequestsOutOfOrderAreRefused() throws Exception {
         SaslAuthenticateResponseData early = connect().call(new SaslAuthenticateRequestData(), 2);
-        RawClient signedIn = connect();
-        plain(signedIn, "admin", PASSWORD);
+        RawClient signedIn = kafka.connect(TestCertificates.sockets("admin"));
+        userOf(signedIn);
         SaslHandshakeResponseData again = signedIn.call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
 
         assertThat(early.errorCode()).isEqualTo(Errors.ILLEGAL_SASL_STATE.code());
@@ -211,6 +211,26 @@ class LoginTest {
 
         kafka.broker().accessEntries().delete(token.key()).join();
 
+        assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    @Test
+    void onlyExternalCredentialsHaveASessionLifetime() {
+        assertThat(bearer(connect(), "a.signed.jwt").sessionLifetimeMs()).isPositive();
+        assertThat(bearer(connect(), "mq_good").sessionLifetimeMs()).isZero();
+    }
+
+    @Test
+    void reauthenticationReplacesTheCredentialsButNotTheUser() throws Exception {
+        var token = TestUsers.addToken(kafka, "mq_replaced", "admin");
+        RawClient client = connect();
+        bearer(client, "mq_replaced");
+
+        assertThat(bearer(client, "mq_good").errorCode()).isZero();
+        kafka.broker().accessEntries().delete(token.key()).join();
+
+        assertThat(userOf(client)).isEqualTo("admin");
+        assertThat(bearer(client, "a.signed.jwt").errorMessage()).contains("cannot change its user");
         assertThat(client.isClosedByServer()).isTrue();
     }
 

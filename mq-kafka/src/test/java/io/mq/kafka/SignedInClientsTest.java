@@ -3,6 +3,7 @@ package io.mq.kafka;
 import static io.mq.kafka.RequestSamples.TOPIC;
 import static io.mq.kafka.TestUsers.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.access.Quota;
@@ -98,6 +99,18 @@ class SignedInClientsTest {
             assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
             assertThat(response.throttleTimeMs()).isPositive();
         });
+    }
+
+    @Test
+    void requestAfterTheTokenHasEndedGetsADisconnectInsteadOfAFatalError() {
+        var token = TestUsers.addToken(kafka, "mq_ending", "job");
+        RawClient client = kafka.connect();
+        TestUsers.bearer(client, "mq_ending");
+
+        kafka.broker().accessEntries().delete(token.key()).join();
+
+        assertThatThrownBy(() -> client.call(RequestSamples.of(ApiKeys.HEARTBEAT, 3), 3))
+                .isInstanceOf(UncheckedIOException.class);
     }
 
     @Test

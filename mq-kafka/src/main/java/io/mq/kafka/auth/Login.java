@@ -12,6 +12,7 @@ import io.mq.core.session.Sessions;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -27,7 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The identity of one connection. A client either authenticates with SASL before its first other request, or that
- * request signs it in with its certificate or anonymously. A connection has one attempt, and keeps its identity.
+ * request signs it in with its certificate or anonymously. After SASL, the same user may authenticate again with new
+ * credentials (KIP-368). A failed attempt closes the connection.
  *
  * <p>Confined to the connection's worker, except for the methods that read the session.
  */
@@ -39,6 +42,9 @@ public final class Login implements AutoCloseable {
     /** A client id and a software name of this length fit the user agent in the list of connections. */
     private static final int NAME_CHARS_MAX = 79;
 
+    /** Clients convert the lifetime to nanoseconds, which must not overflow. */
+    private static final Duration LIFETIME_MAX = Duration.ofDays(1);
+
     private final Sessions sessions;
     private final ClientSocket listing;
     private final String host;
@@ -49,6 +55,7 @@ public final class Login implements AutoCloseable {
     private Mechanism mechanism;
 
     private boolean expectsBareToken;
+    private boolean hasUsedSasl;
     private String clientId = "";
     private String software = "";
 
@@ -136,7 +143,7 @@ public final class Login implements AutoCloseable {
 
     public CompletableFuture<SaslHandshakeResponseData> handshake(Call call, SaslHandshakeRequestData request) {
         Errors error = Errors.NONE;
-        if (session != null || mechanism != null) {
+        if ((session != null && !hasUsedSasl) || mechanism != null) {
             error = Errors.ILLEGAL_SASL_STATE;
         } else if (!MECHANISMS.contains(request.mechanism())) {
             error = Errors.UNSUPPORTED_SASL_MECHANISM;
@@ -144,6 +151,7 @@ public final class Login implements AutoCloseable {
         if (error == Errors.NONE) {
             mechanism = Mechanism.valueOf(request.mechanism());
             expectsBareToken = call.version() == 0;
+            hasUsedSasl = true;
         } else {
             call.closeConnection(error.message());
         }
@@ -165,11 +173,20 @@ public final class Login implements AutoCloseable {
             Credentials credentials = credentials(Optional.of(chosen.authorization(request.authBytes())));
             return sessions.signIn(credentials)
                     .thenAcceptAsync(caller -> accept(credentials, caller), call.worker())
-                    .handle((signedIn, failure) ->
-                            failure == null ? new SaslAuthenticateResponseData() : refuse(call, failure));
+                    .handle((signedIn, failure) -> failure == null
+                            ? new SaslAuthenticateResponseData().setSessionLifetimeMs(lifetimeMillis())
+                            : refuse(call, failure));
         } catch (SaslException e) {
             return CompletableFuture.completedFuture(refuse(call, Errors.SASL_AUTHENTICATION_FAILED, e.getMessage()));
         }
+    }
+
+    /** Returns the time within which the client must authenticate again, or 0 if it need not. */
+    private long lifetimeMillis() {
+        return session.externalLifetime()
+                .map(left -> left.compareTo(LIFETIME_MAX) < 0 ? left : LIFETIME_MAX)
+                .map(left -> Math.max(1, left.toMillis()))
+                .orElse(0L);
     }
 
     private static SaslAuthenticateResponseData refuse(Call call, Throwable failure) {
@@ -192,6 +209,12 @@ public final class Login implements AutoCloseable {
 
     private void accept(Credentials credentials, Session caller) {
         caller.requireUser();
+        if (session != null) {
+            if (!session.userName().equals(caller.userName())) {
+                throw new SaslAuthenticationException("a connection cannot change its user; open another one");
+            }
+            session.clientCall().ifPresent(ClientCall::end);
+        }
         sessions.admit(quota, credentials, caller);
         session = caller.of(listing.called(caller.userName(), () -> clientId + " " + software));
     }

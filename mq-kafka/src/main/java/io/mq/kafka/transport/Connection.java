@@ -45,6 +45,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Allows for a TLS handshake and a password check on a busy node. */
     private static final long LOGIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final String REVOKED = "its credentials are no longer valid";
+
     private record Write(int bytes, long startNanos) {}
 
     private final ListenerResources shared;
@@ -184,6 +186,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Takes over an exchange whose response is encoded. */
     void completed(Exchange exchange) {
         onLoop(() -> {
+            if (login.isRevoked()) {
+                // The response may have an authorization error, at which a client gives up instead of signing in again.
+                close(REVOKED);
+            }
             if (isClosed) {
                 discard(exchange);
                 return;
@@ -254,7 +260,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             activeNanos = now;
         }
         if (login.isRevoked()) {
-            close("its credentials are no longer valid");
+            close(REVOKED);
         } else if (!login.isAuthenticated() && now - openedNanos > LOGIN_TIMEOUT_NANOS) {
             signInOrClose();
         } else if (now - activeNanos > shared.config().idleTimeout().toNanos()) {

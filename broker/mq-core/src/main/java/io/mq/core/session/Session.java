@@ -190,6 +190,13 @@ public final class Session {
         authorizer.requireUser();
     }
 
+    /** Returns the time until a sign-in with a JWT or through an identity store ends. Empty for other credentials. */
+    public Optional<Duration> externalLifetime() {
+        return authorizer.identity() instanceof Identity.Named named
+                ? Optional.of(Duration.between(sessions.clock().instant(), named.end()))
+                : Optional.empty();
+    }
+
     /** Returns the operations that manage users, tokens, rules and quotas. */
     public AccessAdministration access() {
         return sessions.administration(authorizer, trail);
