@@ -6,6 +6,7 @@ import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.error.Deployment;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +70,9 @@ final class Coordinator implements AutoCloseable {
                             .setCommittedMetadata(
                                     "x".repeat(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_DEFAULT + 1))));
 
+    /** Enough for heartbeats to share writes. Each may add an assignment of all partitions before it is charged. */
+    private static final int HEARTBEAT_LANES = 8;
+
     private final CoordinatorEpoch epoch;
     private final MembershipLog log;
     private final Metrics metrics = new Metrics();
@@ -76,6 +80,9 @@ final class Coordinator implements AutoCloseable {
 
     /** For each group with commits in progress, a future that completes when all of them have. */
     private final Map<String, CompletableFuture<Void>> commits = new ConcurrentHashMap<>();
+
+    /** For each lane, a future that completes when its latest heartbeat has. */
+    private final Map<Integer, CompletableFuture<Void>> lanes = new ConcurrentHashMap<>();
 
     Coordinator(CoordinatorEpoch epoch, GroupCoordinatorConfig config, KafkaGroups groups, Executor writer) {
         this.epoch = epoch;
@@ -148,6 +155,15 @@ final class Coordinator implements AutoCloseable {
                 error.maybeThrow();
             }
         });
+    }
+
+    /** Runs a heartbeat of the consumer protocol after the earlier ones in its lane, which limits how many overlap. */
+    <T> CompletableFuture<T> inLane(String member, Executor worker, Supplier<CompletableFuture<T>> heartbeat) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = lanes.put(Math.floorMod(member.hashCode(), HEARTBEAT_LANES), done);
+        return Objects.requireNonNullElse(earlier, CompletableFuture.completedFuture(null))
+                .thenComposeAsync(turn -> heartbeat.get(), worker)
+                .whenComplete((result, failure) -> done.complete(null));
     }
 
     CompletableFuture<Void> afterCommits(String group) {

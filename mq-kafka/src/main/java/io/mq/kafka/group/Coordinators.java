@@ -142,6 +142,7 @@ final class Coordinators implements AutoCloseable {
                             return coordinator
                                     .load()
                                     .thenCompose(loaded -> new MemberAdoption(broker, coordinator.service()).adoptAll())
+                                    .thenRun(() -> groups.loaded(epoch))
                                     .thenApply(adopted -> coordinator);
                         },
                         maintenance);
@@ -191,7 +192,7 @@ final class Coordinators implements AutoCloseable {
         if (coordinator != null) {
             coordinator.close();
         }
-        groups.members().forget(group -> groups.shardOf(group) == shard);
+        groups.unload(shard);
         byShard.remove(shard);
     }
 

@@ -1,5 +1,6 @@
 package io.mq.kafka.group;
 
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.KafkaGroupSession;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -36,6 +38,12 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Joining, staying in and leaving a group, in the classic protocol and in the consumer protocol (KIP-848). */
 final class MemberApis {
+
+    /** Counts as part of a request for each topic or assignor in it, because the coordinator indexes them by name. */
+    private static final int NAME_BYTES = 50;
+
+    /** An empty group keeps its protocol type, when no member is charged for it any longer. */
+    private static final int PROTOCOL_TYPE_CHARS_MAX = 255;
 
     private final GroupRequests requests;
     private final Assignments assignments;
@@ -82,7 +90,13 @@ final class MemberApis {
                 request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
         MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
         return asMember(call, group, coordinator -> {
-                    member.admit(sizeOf(request, call), Duration.ofMillis(request.sessionTimeoutMs()));
+                    if (request.protocolType().length() > PROTOCOL_TYPE_CHARS_MAX) {
+                        throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
+                    }
+                    member.admit(
+                            sizeOf(request, call)
+                                    + (long) NAME_BYTES * request.protocols().size(),
+                            Duration.ofMillis(request.sessionTimeoutMs()));
                     return coordinator
                             .service()
                             .joinGroup(call.context(), request, BufferSupplier.NO_CACHING)
@@ -193,25 +207,58 @@ final class MemberApis {
         if (!topics.stream().allMatch(session::seesTopic)) {
             throw new TopicAuthorizationException("the subscription has a topic without a permission for this user");
         }
+        TopicPatterns.requireSmall(Objects.toString(request.subscribedTopicRegex(), ""));
+        long bytes = sizeOf(request, call) + (long) NAME_BYTES * topics.size();
         MemberTracker member = track(call, request.groupId(), request.memberId(), request.instanceId());
         boolean isJoining = request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH;
         if (isJoining) {
-            member.admit(sizeOf(request, call), Coordinators.CONSUMER_SESSION);
+            member.admit(bytes, Coordinators.CONSUMER_SESSION);
         } else if (request.memberEpoch() > 0) {
-            member.grow(sizeOf(request, call));
+            member.grow(bytes);
         }
-        return coordinator
+        Supplier<CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat = () -> coordinator
                 .service()
                 .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
                 .thenComposeAsync(
                         response -> report(request, response, member, coordinator)
-                                .thenCompose(done -> response.assignment() == null
-                                        ? CompletableFuture.completedFuture(null)
-                                        : member.assigned(
-                                                Objects.toString(response.memberId(), request.memberId()),
-                                                assignments.of(response.assignment())))
+                                .thenCompose(done -> assignOrExpel(call, coordinator, request, response))
                                 .thenApply(done -> response),
                         call.worker());
+        // Retaining may wait for another shard, so it must not occupy the lane.
+        return coordinator
+                .inLane(request.groupId() + request.memberId(), call.worker(), heartbeat)
+                .thenCompose(response -> response.assignment() == null
+                        ? CompletableFuture.completedFuture(response)
+                        : session.retain(
+                                        request.groupId(),
+                                        assignments.of(response.assignment()).keySet())
+                                .thenApply(done -> response));
+    }
+
+    /** The coordinator has already stored the assignment, so only removing the member frees one that does not fit. */
+    private CompletableFuture<Void> assignOrExpel(
+            Call call,
+            Coordinator coordinator,
+            ConsumerGroupHeartbeatRequestData request,
+            ConsumerGroupHeartbeatResponseData response) {
+        if (response.assignment() == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String id = Objects.toString(response.memberId(), request.memberId());
+        try {
+            requests.groups().members().assign(request.groupId(), id, assignments.of(response.assignment()));
+            return CompletableFuture.completedFuture(null);
+        } catch (BrokerException e) {
+            requests.groups().members().leave(request.groupId(), id, "");
+            ConsumerGroupHeartbeatRequestData leave = new ConsumerGroupHeartbeatRequestData()
+                    .setGroupId(request.groupId())
+                    .setMemberId(id)
+                    .setMemberEpoch(ConsumerGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH);
+            return coordinator
+                    .service()
+                    .consumerGroupHeartbeat(call.context(), leave)
+                    .thenCompose(left -> CompletableFuture.failedFuture(e));
+        }
     }
 
     private CompletableFuture<Void> report(

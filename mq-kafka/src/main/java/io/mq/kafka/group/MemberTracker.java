@@ -103,7 +103,7 @@ final class MemberTracker {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Records the member's partitions. The member must not learn of them before the future completes. */
+    /** Records the member's partitions, or throws if they do not fit. It must not get them before the future completes. */
     CompletableFuture<Void> assigned(String memberId, Map<String, List<Integer>> partitions) {
         groups.members().assign(group, memberId, partitions);
         return new KafkaGroupSession(call.session(), broker).retain(group, partitions.keySet());

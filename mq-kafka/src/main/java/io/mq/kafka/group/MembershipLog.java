@@ -28,6 +28,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -54,6 +55,9 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
 
     /** The size of a stored record's key, position and lengths. */
     private static final int RECORD_BYTES = 80;
+
+    /** Leaves room for the prefix in a key. */
+    private static final int DIGEST_BYTES = 28;
 
     /** A quarter, because the smallest records have four times their size when they are stored. */
     private static final LogConfig CONFIG =
@@ -200,7 +204,7 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
     }
 
     private static MembershipRecord convert(Record record, long position) {
-        String key = digest(record.key());
+        String key = MembershipRecord.keyPrefix(groupOf(record.key())) + digest(record.key());
         return record.hasValue()
                 ? new MembershipRecord(
                         key, position, Packer.pack(out -> out.add(record.key()).addRaw(record.value())))
@@ -211,12 +215,17 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
         return new MembershipRecord(key, position, ByteBuffer.allocate(0));
     }
 
+    /** Each of Kafka's keys starts with its type, the length of the group id, and the group id. */
+    private static String groupOf(ByteBuffer key) {
+        return Utils.utf8(key, 2 * Short.BYTES, key.getShort(key.position() + Short.BYTES));
+    }
+
     /** Kafka's keys have no length limit, because they can contain a regular expression. */
     private static String digest(ByteBuffer key) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             sha.update(key.duplicate());
-            return HexFormat.of().formatHex(sha.digest());
+            return HexFormat.of().formatHex(sha.digest(), 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every JVM has SHA-256", e);
         }

@@ -52,6 +52,20 @@ class CoordinatorTest {
         return new ClassicMember(kafka.connect(), group, "t");
     }
 
+    private static ConsumerGroupHeartbeatRequestData modernJoin() {
+        return new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("modern")
+                .setMemberId("m")
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of("t"))
+                .setTopicPartitions(List.of());
+    }
+
+    private Errors send(ConsumerGroupHeartbeatRequestData request) {
+        ConsumerGroupHeartbeatResponseData response = kafka.connect().call(request, 1);
+        return Errors.forCode(response.errorCode());
+    }
+
     private GroupDescription describe(String group) {
         return kafka.broker().groups().describe(group);
     }
@@ -103,14 +117,7 @@ class CoordinatorTest {
     @Test
     void classicMemberIsLoadedBesideAGroupOfTheConsumerProtocol() throws IOException {
         member("g").join().commit(3);
-        ConsumerGroupHeartbeatRequestData join = new ConsumerGroupHeartbeatRequestData()
-                .setGroupId("modern")
-                .setMemberId("m")
-                .setRebalanceTimeoutMs(60_000)
-                .setSubscribedTopicNames(List.of("t"))
-                .setTopicPartitions(List.of());
-        var joined = (ConsumerGroupHeartbeatResponseData) kafka.connect().call(join, join.highestSupportedVersion());
-        assertThat(Errors.forCode(joined.errorCode())).isEqualTo(Errors.NONE);
+        assertThat(send(modernJoin())).isEqualTo(Errors.NONE);
 
         kafka.restart();
 
@@ -226,6 +233,38 @@ class CoordinatorTest {
         FindCoordinatorResponseData response = kafka.connect()
                 .call(new FindCoordinatorRequestData().setKeyType((byte) 1).setKey("tx"), 3);
         assertThat(response.errorMessage()).contains("transactional.id");
+    }
+
+    @Test
+    void storedKeysNameTheirGroup() {
+        member("modern").join();
+        assertThat(send(modernJoin().setSubscribedTopicRegex("t.*"))).isEqualTo(Errors.NONE);
+
+        assertThat(groups().records(0))
+                .extracting(MembershipRecord::key)
+                .isNotEmpty()
+                .allMatch(key -> key.startsWith(MembershipRecord.keyPrefix("modern")) && key.length() == 64);
+    }
+
+    @Test
+    void patternThatWouldFillTheHeapIsRefused() {
+        assertThat(send(modernJoin().setSubscribedTopicRegex("((a{100}){1,100}){100,}")))
+                .isEqualTo(Errors.INVALID_REGULAR_EXPRESSION);
+        assertThat(send(modernJoin().setSubscribedTopicRegex("[a-z]{1,200}-\\w{8}(-\\w{4}){3}-\\w{12}")))
+                .isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void memberWhosePartitionsDoNotFitIsRemoved() {
+        kafka.broker().topics().alter("t", 200, TopicConfig.DEFAULTS).join();
+        MemoryAccount account = kafka.broker().memory().account(Share.CONNECTIONS);
+        account.charge(account.limit() / 4 * 3 - 40_000);
+
+        assertThat(send(modernJoin())).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+
+        assertThat(groups().hasRecords(0)).isTrue();
+        assertThat(groups().members().hasMembers("modern")).isFalse();
+        assertThat(send(modernJoin().setMemberEpoch(2))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     @Test

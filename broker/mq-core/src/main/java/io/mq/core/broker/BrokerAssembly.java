@@ -447,6 +447,9 @@ final class BrokerAssembly {
                 queues,
                 scanner,
                 stalls);
+        if (config.servesKafka()) {
+            groups.kafka().expectCoordinators();
+        }
 
         BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
         TransactionOperations transactions = new TransactionOperations(
@@ -549,7 +552,15 @@ final class BrokerAssembly {
                 .map(NodeMembership::operations)
                 .orElseGet(() -> new SingleNode(status, shards.catalog().state().level(), levels));
         BrokerGauges gauges = new BrokerGauges(
-                shards, topics, groups, transactions.monitor(), status, cluster, membership, platform.clock());
+                shards,
+                topics,
+                groups,
+                transactions.monitor(),
+                status,
+                cluster,
+                membership,
+                platform.clock(),
+                memory.account(Share.METADATA).limit());
         membership.ifPresent(nodeMembership -> nodeMembership.serving(status, gauges::report));
         Compaction compaction = new Compaction(
                 config.maintenance().compaction(),

@@ -8,6 +8,7 @@ import io.mq.core.broker.shard.ShardDataConfig;
 import io.mq.core.broker.topic.TopicDefaults;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.DeliverySettings;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.StorageSettings;
@@ -40,7 +41,8 @@ public record BrokerConfig(
         MemoryLimits memory,
         Duration upgradeDelay,
         StoreConfig store,
-        MasterSecrets masterKeys) {
+        MasterSecrets masterKeys,
+        boolean servesKafka) {
 
     /**
      * Commands are batched into one Raft log entry until the entry reaches this size. Batching pays off because an
@@ -129,6 +131,7 @@ public record BrokerConfig(
                 memory,
                 configuration.get(NodeSettings.UPGRADE_DELAY),
                 store,
-                MasterSecrets.from(configuration, NioDisk.readOnly()));
+                MasterSecrets.from(configuration, NioDisk.readOnly()),
+                configuration.get(KafkaSettings.ADDR).isPresent());
     }
 }

@@ -6,6 +6,7 @@ import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.shard.MetadataMemory;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.Topics;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -61,6 +63,12 @@ final class BrokerGauges implements Gauges {
     private final InstantSource clock;
 
     /**
+     * Beyond this many readings, a group gets one per topic. Stored groups can exceed the budget for metadata, and
+     * sampling each of their partitions would then exhaust the heap after every start.
+     */
+    private final long readingsMax;
+
+    /**
      * Caches the append time of each group's oldest unconsumed message from one sample to the next, so that the same
      * timestamp is not read from disk again.
      */
@@ -74,7 +82,8 @@ final class BrokerGauges implements Gauges {
             BrokerStatus status,
             ClusterOperations cluster,
             Optional<NodeMembership> membership,
-            InstantSource clock) {
+            InstantSource clock,
+            long metadataBytesMax) {
         this.shards = shards;
         this.topics = topics;
         this.groups = groups;
@@ -83,6 +92,7 @@ final class BrokerGauges implements Gauges {
         this.cluster = cluster;
         this.membership = membership;
         this.clock = clock;
+        this.readingsMax = metadataBytesMax / MetadataMemory.MISSING_OFFSET_BYTES;
     }
 
     @Override
@@ -121,10 +131,15 @@ final class BrokerGauges implements Gauges {
                 .completeOnTimeout(null, SCAN_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
         Map<Place, Long> times = new HashMap<>();
-        List<GroupReading> readings = names.stream()
-                .flatMap(name -> find(name).stream())
-                .map(group -> read(group, times))
-                .toList();
+        List<GroupReading> readings = new ArrayList<>();
+        long partitions = 0;
+        for (String name : names) {
+            Optional<GroupDescription> group = find(name);
+            if (group.isPresent()) {
+                partitions += group.get().partitions().size();
+                readings.add(read(group.get(), times, partitions > readingsMax));
+            }
+        }
         appendTimes = times;
         return readings;
     }
@@ -138,7 +153,7 @@ final class BrokerGauges implements Gauges {
         }
     }
 
-    private GroupReading read(GroupDescription group, Map<Place, Long> times) {
+    private GroupReading read(GroupDescription group, Map<Place, Long> times, boolean sumsPartitions) {
         long now = clock.millis();
         List<PartitionReading> partitions = new ArrayList<>();
         for (GroupPartition each : group.partitions()) {
@@ -152,6 +167,11 @@ final class BrokerGauges implements Gauges {
                     each.partition(),
                     position(group, each),
                     new Lag(each.lag(), Math.max(0, now - oldest), oldest)));
+        }
+        if (sumsPartitions) {
+            Map<String, PartitionReading> sums = new TreeMap<>();
+            partitions.forEach(each -> sums.merge(each.topic(), each, PartitionReading::plus));
+            partitions = List.copyOf(sums.values());
         }
         return new GroupReading(group.group(), group.kind(), presenceOf(group), partitions, group.queues());
     }
@@ -182,7 +202,7 @@ final class BrokerGauges implements Gauges {
         return Optional.ofNullable(appendTimes.get(place))
                 .or(() -> shards.state()
                         .log(place.log())
-                        .map(log -> log.findAppendTime(place.offset()))
+                        .map(log -> log.times().findAppendTime(place.offset()))
                         .filter(OptionalLong::isPresent)
                         .map(OptionalLong::getAsLong));
     }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -57,6 +58,11 @@ public final class KafkaMembers {
     private static final class Group {
         final Map<String, Member> members = new LinkedHashMap<>();
         long usedNanos;
+
+        /** The charge for the members' partitions, and its highest value so far. */
+        long assignedBytes;
+
+        long assignedBytesPeak;
     }
 
     private final MemoryAccount memory;
@@ -64,6 +70,9 @@ public final class KafkaMembers {
 
     /** Guarded by {@code this}. */
     private final Map<String, Group> groups = new HashMap<>();
+
+    /** Guarded by {@code this}. */
+    private Predicate<String> isLoading = name -> false;
 
     KafkaMembers(MemoryAccount memory, LongSupplier nanoClock) {
         this.memory = memory;
@@ -95,8 +104,9 @@ public final class KafkaMembers {
             String name, String id, Identity identity, Map<String, List<Integer>> partitions, Duration session) {
         if (find(name, id) == null) {
             memory.charge(MEMBER_BYTES + (groups.containsKey(name) ? 0 : GROUP_BYTES));
-            add(name, id, identity).sessionNanos = session.toNanos();
-            assign(name, id, partitions);
+            Member member = add(name, id, identity);
+            member.sessionNanos = session.toNanos();
+            setAssigned(groups.get(name), member, partitions);
         }
     }
 
@@ -157,14 +167,28 @@ public final class KafkaMembers {
         return member != null;
     }
 
-    /** Records the partitions of a member, by topic. They cannot be refused, because the member already has them. */
+    /**
+     * Records the partitions of a member, by topic, or throws like {@link #admit}. A member may always have as many as
+     * its group has had, so that a rebalance does not fail.
+     */
     public synchronized void assign(String name, String id, Map<String, List<Integer>> partitions) {
         Member member = find(name, id);
-        if (member != null) {
-            memory.charge(bytesOf(partitions));
-            memory.release(bytesOf(member.assigned));
-            member.assigned = partitions;
+        if (member == null) {
+            return;
         }
+        Group group = groups.get(name);
+        if (bytesOf(partitions) > group.assignedBytesPeak) {
+            ReaderMemory.requireBytes(memory, bytesOf(partitions) - bytesOf(member.assigned));
+        }
+        setAssigned(group, member, partitions);
+    }
+
+    private void setAssigned(Group group, Member member, Map<String, List<Integer>> partitions) {
+        memory.charge(bytesOf(partitions));
+        memory.release(bytesOf(member.assigned));
+        group.assignedBytes += bytesOf(partitions) - bytesOf(member.assigned);
+        group.assignedBytesPeak = Math.max(group.assignedBytesPeak, group.assignedBytes);
+        member.assigned = partitions;
     }
 
     private static long bytesOf(Map<String, List<Integer>> partitions) {
@@ -209,7 +233,8 @@ public final class KafkaMembers {
             if (!isRemoved.test(each)) {
                 return false;
             }
-            memory.release(MEMBER_BYTES + each.getValue().sentBytes + bytesOf(each.getValue().assigned));
+            memory.release(MEMBER_BYTES + each.getValue().sentBytes);
+            setAssigned(group, each.getValue(), Map.of());
             group.usedNanos = nanoClock.getAsLong();
             return true;
         });
@@ -247,11 +272,29 @@ public final class KafkaMembers {
         return described;
     }
 
-    /** Returns the error for an operation that Kafka's consumers would not notice. */
-    public static BrokerException connected(String name, String refused) {
-        return BrokerException.of(
-                Reason.GROUP_HAS_MEMBERS,
-                "consumer group '%s' has Kafka clients as members; stop them before you %s".formatted(name, refused),
-                Map.of("consumer_group", name));
+    /** @param test tells whether a group may have stored members that its coordinator has yet to {@link #adopt} */
+    public synchronized void setLoading(Predicate<String> test) {
+        isLoading = test;
+    }
+
+    /** Returns the error for an operation that Kafka's consumers would not notice, if the group may have any. */
+    public synchronized Optional<BrokerException> refusal(String name, String operation) {
+        if (hasMembers(name)) {
+            return Optional.of(BrokerException.of(
+                    Reason.GROUP_HAS_MEMBERS,
+                    "consumer group '%s' has Kafka clients as members; stop them before you %s"
+                            .formatted(name, operation),
+                    Map.of("consumer_group", name)));
+        }
+        return isLoading.test(name)
+                ? Optional.of(BrokerException.notLeading("this node is loading the group's Kafka members; retry"))
+                : Optional.empty();
+    }
+
+    /** Throws the {@link #refusal}, if there is one. */
+    public void requireNone(String name, String operation) {
+        refusal(name, operation).ifPresent(refusal -> {
+            throw refusal;
+        });
     }
 }

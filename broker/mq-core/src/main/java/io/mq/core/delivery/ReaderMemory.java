@@ -29,7 +29,11 @@ final class ReaderMemory {
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the partitions do not fit
      */
     static void requireMemory(MemoryAccount account, int partitions) {
-        if (account.used() + bytes(partitions) > limit(account)) {
+        requireBytes(account, bytes(partitions));
+    }
+
+    static void requireBytes(MemoryAccount account, long bytes) {
+        if (account.used() + bytes > limit(account)) {
             throw refusal(account);
         }
     }

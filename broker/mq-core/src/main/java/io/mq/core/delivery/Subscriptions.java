@@ -153,11 +153,11 @@ public final class Subscriptions {
     }
 
     private Optional<BrokerException> refusal(SubscribeRequest request) {
-        if (request.hasGroup() && kafkaMembers.hasMembers(request.group())) {
-            return Optional.of(KafkaMembers.connected(request.group(), "consume with other clients in this group"));
-        }
-        BrokerException closed = closeReason;
-        return closed == null ? admission.refusal(request) : Optional.of(closed);
+        return Optional.ofNullable(closeReason)
+                .or(() -> admission.refusal(request))
+                .or(() -> request.hasGroup()
+                        ? kafkaMembers.refusal(request.group(), "consume with other clients in this group")
+                        : Optional.empty());
     }
 
     private Subscription joinGroup(Topic topic, SubscribeRequest request, Subscriber subscriber) {

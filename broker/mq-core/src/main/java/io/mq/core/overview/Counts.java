@@ -14,7 +14,7 @@ record Counts(long nanos, Map<String, Map<Integer, Traffic>> traffic, PartitionC
 
     record Key(String group, String topic, int partition) {
         static Key of(GroupReading group, PartitionReading partition) {
-            return new Key(group.name(), partition.topic(), partition.partition());
+            return new Key(group.name(), partition.topic(), partition.index());
         }
     }
 

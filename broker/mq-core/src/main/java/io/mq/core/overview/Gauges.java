@@ -35,8 +35,23 @@ public interface Gauges {
             List<PartitionReading> partitions,
             List<QueueStatistics> queues) {}
 
-    /** @param consumed the group's position, which rises as the group consumes */
-    record PartitionReading(String topic, int partition, long consumed, Lag lag) {}
+    /**
+     * @param partition {@link #ALL} for the sum of a topic's partitions
+     * @param consumed the group's position, which rises as the group consumes
+     */
+    record PartitionReading(String topic, int partition, long consumed, Lag lag) {
+
+        static final int ALL = -1;
+
+        public PartitionReading plus(PartitionReading other) {
+            return new PartitionReading(topic, ALL, consumed + other.consumed, lag.plus(other.lag));
+        }
+
+        /** Returns the position among the group's readings of the topic. */
+        int index() {
+            return Math.max(0, partition);
+        }
+    }
 
     /**
      * The status of this node.

@@ -33,11 +33,11 @@ final class PartitionCounts {
     PartitionCounts(List<GroupReading> groups) {
         for (GroupReading group : groups) {
             Map<String, Integer> widths = new HashMap<>();
-            group.partitions().forEach(each -> widths.merge(each.topic(), each.partition() + 1, Math::max));
+            group.partitions().forEach(each -> widths.merge(each.topic(), each.index() + 1, Math::max));
             for (PartitionReading each : group.partitions()) {
                 long[] row = rows.computeIfAbsent(
                         new GroupTopic(group.name(), each.topic()), key -> emptyRow(widths.get(key.topic)));
-                int at = each.partition() * FIELDS;
+                int at = each.index() * FIELDS;
                 row[at + CONSUMED] = each.consumed();
                 row[at + LAG_MESSAGES] = each.lag().messages();
                 row[at + LAG_MILLIS] = each.lag().ageMillis();
@@ -62,7 +62,7 @@ final class PartitionCounts {
      */
     Optional<PartitionReading> find(String group, PartitionReading later) {
         long[] row = rows.get(new GroupTopic(group, later.topic()));
-        int at = later.partition() * FIELDS;
+        int at = later.index() * FIELDS;
         if (!has(row, at)) {
             return Optional.empty();
         }

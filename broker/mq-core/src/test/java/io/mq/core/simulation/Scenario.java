@@ -113,7 +113,8 @@ final class Scenario {
                 base.memory(),
                 base.upgradeDelay(),
                 base.store(),
-                base.masterKeys());
+                base.masterKeys(),
+                base.servesKafka());
     }
 
     boolean has(Feature feature) {

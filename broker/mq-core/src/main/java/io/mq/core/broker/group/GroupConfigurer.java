@@ -4,7 +4,6 @@ import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.ConfigureGroupCommand;
-import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
@@ -103,8 +102,8 @@ public final class GroupConfigurer {
             if (after.isQueue() && subscriptions.hasMembers(group)) {
                 throw Groups.hasMembers(group);
             }
-            if (!after.filter().isEmpty() && subscriptions.kafkaMembers().hasMembers(group)) {
-                throw KafkaMembers.connected(group, "set a filter");
+            if (after.isQueue() || !after.filter().isEmpty()) {
+                subscriptions.kafkaMembers().requireNone(group, "set a filter or make it a queue group");
             }
             if (after.isQueue()) {
                 topics.forEach(GroupConfigurer::requireDeadLetterName);
@@ -125,6 +124,7 @@ public final class GroupConfigurer {
             if (!before.isQueue() && exists) {
                 throw Queues.logGroup(group);
             }
+            subscriptions.kafkaMembers().requireNone(group, "make it a queue group");
             return before.asQueue();
         });
     }

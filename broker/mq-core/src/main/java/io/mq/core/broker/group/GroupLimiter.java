@@ -104,7 +104,12 @@ public final class GroupLimiter {
         var unused = sequencer.change(
                 group,
                 () -> shards.passBarriers()
-                        .thenCompose(passed -> hasCommitsOrSettings(group) || subscriptions.hasMembers(group)
+                        .thenCompose(passed -> hasCommitsOrSettings(group)
+                                        || subscriptions.hasOwnMembers(group)
+                                        || subscriptions
+                                                .kafkaMembers()
+                                                .refusal(group, "evict it")
+                                                .isPresent()
                                 ? CompletableFuture.completedFuture(false)
                                 : shards.deletions()
                                         .trySubmit(

@@ -9,7 +9,6 @@ import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
-import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.Subscriptions;
@@ -214,8 +213,8 @@ public final class Groups {
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
         limiter.requireCapacityFor(request.group());
-        if (!request.isDryRun() && kafka.members().hasMembers(request.group())) {
-            throw KafkaMembers.connected(request.group(), "seek the group");
+        if (!request.isDryRun()) {
+            kafka.members().requireNone(request.group(), "seek the group");
         }
         return seeker.seek(request);
     }
@@ -379,6 +378,7 @@ public final class Groups {
                 || !queues.dispatchers().members(group).isEmpty()) {
             throw hasMembers(group);
         }
+        kafka.members().requireNone(group, "delete the group");
         if (!state.hasGroup(group)) {
             throw notFound(group);
         }

@@ -47,6 +47,9 @@ public final class KafkaGroups {
     private final Limits limits;
     private final InstantSource clock;
 
+    /** For each shard, the coordinator whose stored members are in {@link #members}. */
+    private final Map<Integer, CoordinatorEpoch> loaded = new ConcurrentHashMap<>();
+
     KafkaGroups(
             Shards shards,
             Subscriptions subscriptions,
@@ -101,6 +104,30 @@ public final class KafkaGroups {
                 .journal()
                 .submit(new ElectCoordinatorCommand(new CoordinatorEpoch(shard, latestEpoch(shard))))
                 .thenApply(epoch -> new CoordinatorEpoch(shard, epoch));
+    }
+
+    /** Declares that this node has a Kafka listener, which will load the stored members of the shards that it leads. */
+    public void expectCoordinators() {
+        members().setLoading(this::isLoading);
+    }
+
+    private boolean isLoading(String group) {
+        int shard = shardOf(group);
+        CoordinatorEpoch coordinator = loaded.get(shard);
+        return shard(shard).state().kafkaGroups().mayHaveRecordsOf(group)
+                && leads(shard)
+                && (coordinator == null || !isCurrent(coordinator));
+    }
+
+    /** Records that the coordinator has added its stored members to {@link #members}. */
+    public void loaded(CoordinatorEpoch coordinator) {
+        loaded.put(coordinator.shard(), coordinator);
+    }
+
+    /** Forgets the members of a shard whose coordinator has stopped. */
+    public void unload(int shard) {
+        loaded.remove(shard);
+        members().forget(group -> shardOf(group) == shard);
     }
 
     public boolean hasRecords(int shard) {

@@ -42,7 +42,7 @@ public final class MetadataMemory {
     private static final int FILTER_CHAR_BYTES = 20;
 
     /** The statistics have a row for every partition of a topic that a group reads, even if it has no offset there. */
-    private static final int MISSING_OFFSET_BYTES = 300;
+    public static final int MISSING_OFFSET_BYTES = 300;
 
     private static final int TIERED_SEGMENT_BYTES = 150;
     private static final int TRANSACTOR_BYTES = 120;

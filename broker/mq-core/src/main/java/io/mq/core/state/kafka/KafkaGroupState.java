@@ -30,7 +30,9 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -62,7 +64,7 @@ public final class KafkaGroupState implements StatePart {
     private final Backlogs backlogs;
 
     private final Map<String, Long> epochs = new ConcurrentHashMap<>();
-    private final Map<String, MembershipRecord> byKey = new ConcurrentHashMap<>();
+    private final NavigableMap<String, MembershipRecord> byKey = new ConcurrentSkipListMap<>();
     private final TableChanges<String, MembershipRecord> changes = new TableChanges<>();
     private final AtomicLong heapBytes = new AtomicLong();
 
@@ -93,6 +95,12 @@ public final class KafkaGroupState implements StatePart {
 
     public boolean hasRecords() {
         return !byKey.isEmpty();
+    }
+
+    public boolean mayHaveRecordsOf(String group) {
+        String prefix = MembershipRecord.keyPrefix(group);
+        String next = byKey.ceilingKey(prefix);
+        return next != null && next.startsWith(prefix);
     }
 
     public long heapBytes() {

@@ -11,11 +11,14 @@ import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription.Origin;
 import io.mq.core.delivery.RecordingSubscriber;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.kafka.KafkaOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +28,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -194,6 +200,69 @@ class KafkaGroupsTest {
         fixture.passNanoTime(KafkaMembers.EMPTY_GROUP_LIFETIME.plusSeconds(1));
         groups.members().expire();
         assertThat(charged()).isEqualTo(before);
+    }
+
+    @Test
+    void storedGroupsBeyondTheBudgetAreSampledByTopic() throws IOException {
+        fixture.create("wide", 100);
+        fixture.publish("wide", 7, "m");
+        fixture.publish("wide", 8, "m");
+        PartitionId last = groups.requireTopic("wide").partition(99);
+        long fitting = fixture.broker().memory().account(Share.METADATA).limit() / (100 * 300);
+        Map<GroupOffset.Key, GroupOffset> offsets = LongStream.range(0, fitting + 3)
+                .mapToObj(i -> new GroupOffset("g" + i, last, 0, "", Instant.ofEpochSecond(1)))
+                .collect(Collectors.toMap(GroupOffset::key, offset -> offset));
+
+        fixture.restartWith(image -> image.with(GroupOffsets.OFFSETS, offsets));
+
+        assertThat(fixture.broker().sampler().current().join().groups())
+                .allMatch(group -> group.lag().messages() == 2)
+                .filteredOn(group -> group.partitions().size() == 1)
+                .hasSize(3);
+    }
+
+    @Test
+    void storedMembersProtectTheirGroupUntilTheCoordinatorHasLoaded() throws IOException {
+        assertThat(set(epoch, 0, false)).isNull();
+        groups.write(epoch, List.of(record(MembershipRecord.keyPrefix("g") + "a", 0, 1)))
+                .join();
+        Groups all = fixture.set("mq.kafka.addr", "127.0.0.1:0").restart().groups();
+        SeekRequest seek = new SeekRequest("g", "t", OptionalInt.empty(), StartPosition.EARLIEST, false);
+
+        assertThatThrownBy(() -> all.seek(seek).join()).hasMessageContaining("loading");
+        assertThatThrownBy(() -> all.delete("g").join()).hasMessageContaining("loading");
+        assertThatThrownBy(() -> fixture.join("g", "c", "t", new RecordingSubscriber(1)))
+                .matches(failure -> Failures.hasReason(failure, Reason.NOT_LEADER));
+        fixture.join("other", "c", "t", new RecordingSubscriber(1));
+
+        all.kafka().loaded(epoch);
+        assertThat(all.seek(seek).join()).hasSize(1);
+        all.kafka().elect(0).join();
+        assertThatThrownBy(() -> all.seek(seek).join()).hasMessageContaining("loading");
+    }
+
+    @Test
+    void storedMembersDoNotCountWithoutAListener() {
+        assertThat(set(epoch, 0, false)).isNull();
+        groups.write(epoch, List.of(record(MembershipRecord.keyPrefix("g") + "a", 0, 1)))
+                .join();
+
+        assertThat(fixture.broker().groups().delete("g").join()).isTrue();
+    }
+
+    @Test
+    void partitionsChangeOwnersEvenIfMemoryIsUsedUp() {
+        admit("a", "");
+        admit("b", "");
+        groups.members().assign("g", "a", Map.of("t", List.of(0)));
+        MemoryAccount account = fixture.broker().memory().account(Share.CONNECTIONS);
+        account.charge(account.limit());
+
+        groups.members().assign("g", "b", Map.of("t", List.of(0)));
+
+        assertThatThrownBy(() -> groups.members().assign("g", "b", Map.of("t", List.of(0, 1, 2))))
+                .matches(failure -> Failures.hasReason(failure, Reason.LIMIT_REACHED));
+        account.release(account.limit());
     }
 
     @Test
