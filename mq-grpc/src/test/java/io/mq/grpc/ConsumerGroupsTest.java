@@ -40,8 +40,11 @@ class ConsumerGroupsTest {
         var unused = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
         SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         tail.await(2);
-        await().untilAsserted(() ->
-                assertThat(describe("g").getPartitions(1).getPosition()).isEqualTo(3));
+        // Each partition's reader starts on its own, so the empty partition can be the later one.
+        await().untilAsserted(() -> assertThat(describe("g").getPartitionsList())
+                .filteredOn(GroupPartition::hasPosition)
+                .extracting(GroupPartition::getPosition)
+                .containsExactly(0L, 3L));
 
         DescribeConsumerGroupResponse group = describe("g");
 
