@@ -35,7 +35,7 @@ class ClusterCompactionTest {
             .with(TopicSetting.TOMBSTONE_RETENTION, Duration.ZERO);
 
     @Test
-    void tombstoneStaysUntilAnAbsentReplicaHasRemovedItsValue(@TempDir Path directory) throws IOException {
+    void neitherAnAbsentNorANewReplicaBringsBackADeletedKey(@TempDir Path directory) throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             cluster.set("mq.retention.interval", "200ms");
             cluster.set("mq.checkpoint.interval", "200ms");
@@ -64,6 +64,15 @@ class ClusterCompactionTest {
 
             cluster.start("n3", directory.resolve("n3"));
             nodes.forEach(id -> awaitKeys(cluster, id, "kept"));
+
+            // The Raft log still has the value. A reader that got it here would find no tombstone on the other nodes.
+            cluster.stop("n3");
+            cluster.set("mq.storage.compaction-bytes-per-second", "0");
+            cluster.start("n3", directory.resolve("new-disk"));
+            List<String> firstRead = await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> keysAt(cluster.node("n3").broker()), keys -> true);
+            assertThat(firstRead).containsExactly("kept");
         }
     }
 

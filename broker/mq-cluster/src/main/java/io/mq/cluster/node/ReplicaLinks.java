@@ -50,6 +50,12 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
         return components.get().data().mayUsePayloadFiles();
     }
 
+    /** A replay would store the values of deleted keys again, whose tombstones the other replicas may have removed. */
+    @Override
+    public boolean mayReplayCheckpointed() {
+        return components.get().data().state().compactions().all().isEmpty();
+    }
+
     @Override
     public CatchUpLimits catchUpLimits(long usableBytes) {
         return components.get().data().catchUpLimits(usableBytes);

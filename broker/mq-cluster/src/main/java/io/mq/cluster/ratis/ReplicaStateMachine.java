@@ -385,6 +385,11 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     @Override
+    public long firstReplayableIndex() {
+        return context.events.mayReplayCheckpointed() ? 0 : checkpoint.durable().getIndex() + 1;
+    }
+
+    @Override
     public void notifyLeaderReady() {
         context.events.changed();
     }

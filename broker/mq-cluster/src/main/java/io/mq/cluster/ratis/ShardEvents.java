@@ -27,6 +27,11 @@ public interface ShardEvents {
         return true;
     }
 
+    /** Returns whether a new replica may replay entries that a checkpoint covers, instead of fetching a snapshot. */
+    default boolean mayReplayCheckpointed() {
+        return true;
+    }
+
     /** Returns how large the log may grow for absent replicas, given the disk's free space. */
     default CatchUpLimits catchUpLimits(long usableBytes) {
         return CatchUpLimits.NONE;

@@ -21,6 +21,9 @@ public interface ReplicationHooks {
      */
     boolean isTakingRequests();
 
+    /** Returns the first entry that a new replica may replay. It must fetch the earlier ones as a snapshot. */
+    long firstReplayableIndex();
+
     /** Returns the sequencer that orders the incoming requests for this replica's currently open log. */
     AppendSequencer appends();
 }

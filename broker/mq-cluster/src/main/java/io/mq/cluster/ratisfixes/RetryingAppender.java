@@ -75,6 +75,8 @@ final class RetryingAppender extends GrpcLogAppender {
     /** The time at which the Raft configuration was last sent to the follower, or 0 if never. */
     private long configurationNanos;
 
+    private long firstOfferedIndex;
+
     RetryingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
         this.chunks = new ChunkedEntrySender(follower);
@@ -111,7 +113,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
-        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
+        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable));
         if (configurationNanos != 0) {
             // Pause only after building the request, because this node may no longer lead the current term afterwards.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, getHeartbeatWaitTimeMs())));
@@ -124,6 +126,19 @@ final class RetryingAppender extends GrpcLogAppender {
         }
         configurationNanos = now;
         return request;
+    }
+
+    /**
+     * Ratis tells every new follower where the log starts, and the follower fetches a snapshot if it lacks an earlier
+     * entry. Entries that must not be replayed are therefore reported as purged.
+     */
+    private TermIndex firstOffered(TermIndex firstAvailable) {
+        if (getLeaderState().isFollowerBootstrapping(getFollower())
+                && getServer().getStateMachine() instanceof ReplicationHooks hooks) {
+            // The follower ignores the term, and requires that the index does not decrease during an installation.
+            firstOfferedIndex = Math.max(firstOfferedIndex, hooks.firstReplayableIndex());
+        }
+        return TermIndex.valueOf(firstAvailable.getTerm(), Math.max(firstAvailable.getIndex(), firstOfferedIndex));
     }
 
     @Override
