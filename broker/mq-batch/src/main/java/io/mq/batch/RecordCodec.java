@@ -291,11 +291,6 @@ public final class RecordCodec {
         return Optional.ofNullable(new RecordReader().read(source).key());
     }
 
-    /** Like {@link #key}, but returns whether the payload is null. */
-    public static boolean isTombstone(ByteBuffer source) {
-        return new RecordReader().read(source).isTombstone();
-    }
-
     /** Like {@link #key}, but returns the create time, or {@link #NO_CREATE_TIME}. */
     public static long createTimeMillis(ByteBuffer source) {
         return new RecordReader().read(source).createTimeMillis();

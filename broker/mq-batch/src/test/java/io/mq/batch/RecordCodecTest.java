@@ -113,7 +113,7 @@ class RecordCodecTest {
             assertThat(lazy.needsHeaderList()).isEqualTo(record.needsHeaderList());
             assertThat(lazy.hasExtendedFields()).isEqualTo(record.hasExtendedFields());
             assertThat(RecordCodec.key(bytes)).isEqualTo(record.key());
-            assertThat(RecordCodec.isTombstone(bytes)).isEqualTo(record.isTombstone());
+            assertThat(new RecordReader().read(bytes).isTombstone()).isEqualTo(record.isTombstone());
             assertThat(RecordCodec.createTimeMillis(bytes))
                     .isEqualTo(record.createTimeMillis().orElse(-1));
             List<Header> headers = new ArrayList<>();
@@ -171,7 +171,7 @@ class RecordCodecTest {
     void nullFlagBesideAPayloadIsIgnored() {
         ByteBuffer both = bytes(0x12, 1, 'a', 0x60, 1);
 
-        assertThat(RecordCodec.isTombstone(both)).isFalse();
+        assertThat(new RecordReader().read(both).isTombstone()).isFalse();
         assertThat(RecordCodec.decode(both)).isEqualTo(Records.record("a"));
     }
 

@@ -45,7 +45,7 @@ public sealed interface StartPosition {
 
         @Override
         public long resolve(SegmentLog log) throws IOException {
-            return log.offsetAtTime(time.toEpochMilli());
+            return log.times().offsetAtTime(time.toEpochMilli());
         }
     }
 }

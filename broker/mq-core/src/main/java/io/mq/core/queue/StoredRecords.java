@@ -248,7 +248,7 @@ final class StoredRecords {
         }
         ReadResult<LogSlice> read = context.readers().lookUp(state, place, READ_BYTES, StoredRecords::notHere);
         if (read instanceof ReadResult.Damaged<LogSlice> damage) {
-            long appendedAt = log.findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
+            long appendedAt = log.times().findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
             damaged.add(place, log.damage().skip(place.offset()), appendedAt, damage.report(), repairs);
         } else if (read instanceof ReadResult.Found) {
             damaged.remove(place);

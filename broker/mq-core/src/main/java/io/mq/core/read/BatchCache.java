@@ -127,7 +127,7 @@ final class BatchCache {
             IntFunction<ByteBuffer> buffers,
             boolean prefersWhole)
             throws IOException, OffsetOutOfRangeException {
-        Key wanted = new Key(log.contentVersion(), partition, cursor.nextOffset());
+        Key wanted = new Key(log.replacements().contentVersion(), partition, cursor.nextOffset());
         Optional<Piece> cached = find(wanted)
                 .filter(piece -> log.start() <= wanted.offset() && wanted.offset() < log.end())
                 .filter(piece -> !prefersWhole || piece.storedBase < wanted.offset());
@@ -154,7 +154,8 @@ final class BatchCache {
 
     /** Returns the cached piece that contains an offset, if there is one. Never blocks on the disk. */
     Optional<LogSlice> findPiece(PartitionId partition, SegmentLog log, long offset) {
-        return find(new Key(log.contentVersion(), partition, offset)).map(piece -> sliceOf(piece.batch));
+        return find(new Key(log.replacements().contentVersion(), partition, offset))
+                .map(piece -> sliceOf(piece.batch));
     }
 
     /**

@@ -112,7 +112,7 @@ public final class LogReader {
      * @throws BrokerException if the lookup meets damage
      */
     public long skipOlderThan(long timeMillis) {
-        ReadResult<Long> exact = attempt(() -> log.offsetAtTime(timeMillis));
+        ReadResult<Long> exact = attempt(() -> log.times().offsetAtTime(timeMillis));
         if (!exact.isDownloading()) {
             return Math.min(exact.orThrow(), log.end());
         }

@@ -87,7 +87,7 @@ final class PartitionWalk {
             return true;
         }
         OptionalLong time = batches.isEmpty()
-                ? log.findAppendTime(nextOffset())
+                ? log.times().findAppendTime(nextOffset())
                 : OptionalLong.of(batches.element().appendTimeMillis());
         // If the append time is unavailable, sort this partition first. The scan then reads the batch next, and finds
         // out whether it is damaged or deleted.

@@ -24,10 +24,10 @@ public record Window(
         long from = Math.max(log.start(), fromOffset.orElse(0L));
         long to = Math.min(log.end() - 1, toOffset.orElse(Long.MAX_VALUE)) + 1;
         if (since.isPresent()) {
-            from = Math.max(from, log.offsetAtTime(since.get().toEpochMilli()));
+            from = Math.max(from, log.times().offsetAtTime(since.get().toEpochMilli()));
         }
         if (until.isPresent()) {
-            to = Math.min(to, log.offsetAtTime(until.get().toEpochMilli() + 1));
+            to = Math.min(to, log.times().offsetAtTime(until.get().toEpochMilli() + 1));
         }
         return new Range(from, to);
     }

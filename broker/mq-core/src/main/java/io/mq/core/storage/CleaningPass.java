@@ -50,7 +50,7 @@ public final class CleaningPass {
             }
             end = next.endOffset();
         }
-        log.forceReplacements();
+        log.replacements().force();
         return SegmentRewrite.cleaned(
                 log,
                 adjacent.stream().map(ClosedSegment::segment).toList(),
@@ -61,7 +61,7 @@ public final class CleaningPass {
 
     /** Raises the clean point. Returns false if a repair has outdated this pass, or the log has been deleted. */
     public boolean advanceCleanPoint(long offset) throws IOException {
-        log.forceReplacements();
+        log.replacements().force();
         return point.tryAdvance(epoch, offset);
     }
 }

@@ -7,7 +7,7 @@ record LocalPiece(SegmentLog log, LogSegment segment, long nextOffset, long byte
 
     @Override
     public boolean isOlderThan(long timeMillis) {
-        return log.timeAfter(segment) < timeMillis && !hasRecordFrom(timeMillis);
+        return log.times().timeAfter(segment) < timeMillis && !hasRecordFrom(timeMillis);
     }
 
     /**

@@ -511,6 +511,8 @@ final class LogSegment {
                 missing.add(at.position(), at.batchNextOffset(), at.latestTimeMillis());
             }
             missing.complete();
+        } catch (CorruptFileException e) {
+            // The index stays missing until the repair. A lookup that reaches the damage reports it.
         }
     }
 

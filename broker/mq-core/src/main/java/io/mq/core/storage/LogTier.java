@@ -199,8 +199,8 @@ public final class LogTier {
     /** Returns the row that lets the uploads continue after a segment that cannot be read. */
     public TieredSegment skip(PartitionId partition, Pending damaged) {
         long maxTimeMillis = LongStream.of(damaged.baseOffset, damaged.endOffset - 1)
-                .flatMap(offset -> log.findAppendTime(offset).stream())
-                .reduce(log.timeAfter(log.segmentFor(damaged.baseOffset)), Math::max);
+                .flatMap(offset -> log.times().findAppendTime(offset).stream())
+                .reduce(log.times().timeAfter(log.segmentFor(damaged.baseOffset)), Math::max);
         return TieredSegment.skipped(partition, damaged.baseOffset, damaged.endOffset, damaged.bytes, maxTimeMillis);
     }
 

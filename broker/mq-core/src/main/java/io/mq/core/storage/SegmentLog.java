@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -37,9 +35,6 @@ import java.util.stream.Stream;
  */
 public final class SegmentLog {
 
-    /** Shared by all logs, because a Raft snapshot replaces a log with one that compaction has left differently. */
-    private static final AtomicLong CONTENT_VERSIONS = new AtomicLong();
-
     private final LogStorage storage;
     private final Path directory;
     private final int segmentBytes;
@@ -48,15 +43,9 @@ public final class SegmentLog {
     private final LogTier tier = new LogTier(this);
     private final ColdReads cold;
     private final LogDamage damage;
+    private final LogTimes times;
+    private final SegmentReplacements replacements;
     private final CleanPoint cleanPoint;
-
-    /** Numbers the temporary files, because compaction, encryption and a repair may rewrite one segment at once. */
-    private final AtomicLong temporaryFiles = new AtomicLong();
-
-    private volatile long contentVersion = CONTENT_VERSIONS.incrementAndGet();
-
-    /** Whether a replacement's rename may not be durable yet. */
-    private volatile boolean hasUnforcedReplacement;
 
     /** The first readable offset. Invariant: start <= end. */
     private volatile long start;
@@ -105,6 +94,8 @@ public final class SegmentLog {
         this.segments = new SegmentList(recovery.open());
         this.cold = new ColdReads(storage, segments, tier);
         this.damage = new LogDamage(this, segments, cold);
+        this.times = new LogTimes(this, segments, cold);
+        this.replacements = new SegmentReplacements(storage, directory, segments, tail);
         this.cleanPoint = new CleanPoint(this, directory, recovery.cleanPoint());
         this.start = state.start();
         this.end = state.end();
@@ -173,6 +164,14 @@ public final class SegmentLog {
 
     public LogDamage damage() {
         return damage;
+    }
+
+    public LogTimes times() {
+        return times;
+    }
+
+    public SegmentReplacements replacements() {
+        return replacements;
     }
 
     /** Returns the total size of all segments, whether local or tiered. */
@@ -468,130 +467,6 @@ public final class SegmentLog {
         return new CorruptFileException(file, (long) slice.position() + bytesBefore, finding);
     }
 
-    /**
-     * Returns the first offset appended at or after {@code timeMillis}, or the end offset if all records are older.
-     *
-     * @throws SegmentNotCachedException if the time falls within a segment that must be downloaded first
-     */
-    public long offsetAtTime(long timeMillis) throws IOException {
-        long limit = end;
-        LogSegment[] all = segments.all();
-        long olderBefore = 0;
-        for (TieredSegment tiered : tier.segments()) {
-            if (tiered.maxTimeMillis() < timeMillis) {
-                olderBefore = tiered.endOffset();
-            } else if (hasWholeCopy(tiered)) {
-                // A skipped segment's latest time is only a bound, and the next local file may be far ahead.
-                limit = Math.min(limit, tiered.endOffset());
-                break;
-            } else {
-                return Math.max(cold.offsetAtTime(tiered, timeMillis), start);
-            }
-        }
-        for (int i = 0; i < all.length && all[i].baseOffset() < limit; i++) {
-            try {
-                long offset =
-                        all[i].size() == 0 || all[i].baseOffset() < olderBefore ? -1 : all[i].offsetAtTime(timeMillis);
-                if (offset >= 0) {
-                    return Math.max(offset, start);
-                }
-            } catch (IOException e) {
-                if (!segments.isPresent(all[i])) {
-                    return offsetAtTime(timeMillis);
-                }
-                damage.report(all[i], e);
-                if (endOf(all[i]) > start && timeAfter(all[i]) >= timeMillis) {
-                    throw e instanceof NoSuchFileException ? notFound(all[i], all[i].baseOffset()) : e;
-                }
-            }
-        }
-        return limit;
-    }
-
-    /**
-     * Returns the first offset from {@code fromOffset} on whose batch may have a record with a timestamp of at least
-     * {@code timeMillis}, or the end offset if there is none. A batch states only an upper bound of its timestamps, so
-     * the caller must check its records, and search on if none matches.
-     *
-     * @throws SegmentNotCachedException if a segment that may have such a batch must be downloaded first
-     */
-    public long offsetAtCreateTime(long timeMillis, long fromOffset) throws IOException {
-        long limit = end;
-        long offset = fromOffset;
-        while ((offset = tier.skipGap(Math.max(offset, start))) < limit) {
-            LogSegment segment = segments.segmentFor(offset);
-            Optional<TieredSegment> tiered = tier.find(offset).filter(row -> !row.isSkipped());
-            long segmentEnd = tiered.map(TieredSegment::endOffset).orElse(endOf(segment));
-            long found;
-            if (tiered.isPresent() && tiered.get().latestTimeMillis() < timeMillis) {
-                found = -1;
-            } else if (tiered.isPresent() && !hasWholeCopy(tiered.get())) {
-                found = cold.offsetAtCreateTime(tiered.get(), timeMillis, offset);
-            } else {
-                try {
-                    found = segment.offsetAtCreateTime(timeMillis, offset, segmentEnd);
-                } catch (IOException e) {
-                    if (segments.isPresent(segment) && offset >= start) {
-                        damage.report(segment, e);
-                        throw e instanceof NoSuchFileException ? notFound(segment, offset) : e;
-                    }
-                    continue;
-                }
-            }
-            if (found >= 0) {
-                return Math.min(found, limit);
-            }
-            // The end of a replaced segment is unreliable, because it is taken from the segments that follow it now.
-            if (segments.isPresent(segment)) {
-                offset = Math.max(offset + 1, segmentEnd);
-            }
-        }
-        return limit;
-    }
-
-    /** The installation of a Raft snapshot can leave a copy that lacks the segment's later batches. */
-    private boolean hasWholeCopy(TieredSegment tiered) {
-        LogSegment local = segments.segmentFor(tiered.baseOffset());
-        return local.baseOffset() == tiered.baseOffset()
-                && (tiered.isSkipped() || tier.isLost(tiered) || local.size() >= tiered.bytes());
-    }
-
-    /**
-     * Returns the append time of the record that follows a segment. If that record is damaged, uses the segment's own
-     * last record, and then the later segments.
-     */
-    long timeAfter(LogSegment segment) {
-        for (var next = segments.after(segment); next.isPresent(); next = segments.after(next.get())) {
-            long base = next.get().baseOffset();
-            OptionalLong time = findAppendTime(base);
-            time = time.isPresent() ? time : findAppendTime(base - 1);
-            if (time.isPresent()) {
-                return time.getAsLong();
-            }
-        }
-        return maxTimeMillis;
-    }
-
-    /**
-     * Returns the append time of the record at an offset, taken from its batch header. Returns empty if the offset is
-     * out of range or unreadable. Call {@link #read} to get the actual error. For a tiered segment that is
-     * neither local nor cached, returns an estimate.
-     */
-    public OptionalLong findAppendTime(long offset) {
-        if (offset < start || offset >= end || tier.skipGap(offset) > offset) {
-            return OptionalLong.empty();
-        }
-        LogSegment segment = segments.segmentFor(offset);
-        Optional<TieredSegment> tiered = cold.find(offset, segment);
-        try {
-            return tiered.isPresent()
-                    ? OptionalLong.of(cold.appendTime(tiered.get(), offset))
-                    : segment.findAppendTime(offset);
-        } catch (IOException e) {
-            return OptionalLong.empty();
-        }
-    }
-
     /** Returns the offset up to which readers look for records in a segment. */
     long endOf(LogSegment segment) {
         long visibleEnd = end;
@@ -653,7 +528,7 @@ public final class SegmentLog {
 
     /** Deletes the segments that have been replaced, and those that had expired or were evicted at the last checkpoint. */
     public void deleteObsolete() throws IOException {
-        forceReplacements();
+        replacements.force();
         segments.deleteObsolete(checkpointed, tier);
     }
 
@@ -679,53 +554,12 @@ public final class SegmentLog {
         return segment.version().fileIn(directory, suffix);
     }
 
-    /** Returns a path beside a segment that no other caller gets. */
-    Path temporaryFile(LogSegment segment, String suffix) {
-        return fileBeside(segment, "." + temporaryFiles.incrementAndGet() + suffix);
-    }
-
     boolean unlessDeleted(Action change) throws IOException {
         return segments.unlessDeleted(change);
     }
 
     Disk disk() {
         return storage.disk();
-    }
-
-    /**
-     * Replaces adjacent segments with a file that holds the same offsets. Returns false if one of them is gone.
-     *
-     * @param file the new file, which must already be fsynced
-     */
-    boolean tryReplace(List<LogSegment> inputs, Path file, SegmentVersion version, int size) throws IOException {
-        if (!inputs.stream().allMatch(segments::isCurrent)) {
-            return false;
-        }
-        if (!version.isCleaned()) {
-            inputs.get(0).beginReplacement();
-        }
-        LogSegment output = LogSegment.sealed(storage.files(), directory, version, size);
-        if (!segments.tryReplace(inputs, file, output, () -> hasUnforcedReplacement = true)) {
-            return false;
-        }
-        if (version.isCleaned()) {
-            tail.removeBefore(version.endOffset());
-            contentVersion = CONTENT_VERSIONS.incrementAndGet();
-        }
-        forceReplacements();
-        if (version.isCleaned()) {
-            // If the file goes missing, the name of its index shows which version a repair needs.
-            output.buildIndexes();
-        }
-        return true;
-    }
-
-    /** Makes the last replacement durable. Until then, its inputs are needed, and no later tombstone may be removed. */
-    void forceReplacements() throws IOException {
-        if (hasUnforcedReplacement) {
-            storage.disk().forceDirectory(directory);
-            hasUnforcedReplacement = false;
-        }
     }
 
     /** Returns the offset below which each key occurs once in this replica's files, or 0 if that is unknown. */
@@ -735,11 +569,6 @@ public final class SegmentLog {
 
     void lowerCleanPoint(long offset) throws IOException {
         cleanPoint.lowerTo(offset);
-    }
-
-    /** Returns a number that changes just after records have been removed, which outdates cached copies of them. */
-    public long contentVersion() {
-        return contentVersion;
     }
 
     /** Returns whether this replica still has every tombstone from an offset on, so that older copies are harmless. */

@@ -60,7 +60,7 @@ public final class SegmentRewrite implements Closeable {
         this.inputs = inputs;
         this.cleaning = cleaning;
         this.disk = log.disk();
-        this.path = log.temporaryFile(inputs.get(0), SUFFIX);
+        this.path = log.replacements().temporaryFile(inputs.get(0), SUFFIX);
         this.nextOffset = inputs.get(0).baseOffset();
     }
 
@@ -197,7 +197,7 @@ public final class SegmentRewrite implements Closeable {
             throw new IllegalStateException(path + " is not finished");
         }
         return (cleaning.isEmpty() || cleaning.get().precondition.tryEstablish())
-                && log.tryReplace(inputs, path, version, written);
+                && log.replacements().tryReplace(inputs, path, version, written);
     }
 
     /** Closes the new file, and deletes it unless it has replaced the inputs. */

@@ -198,9 +198,9 @@ class ColdReadsTest {
     @Test
     void sizesTimesAndRetentionNeedNoDownload() throws Exception {
         assertThat(log.sizeInBytes()).isEqualTo(RECORDS * 128L);
-        assertThat(log.findAppendTime(21)).hasValue(TIME + 21);
-        assertThat(log.offsetAtTime(TIME + 32)).isEqualTo(32);
-        assertThat(log.offsetAtTime(TIME + RECORDS - 1)).isEqualTo(RECORDS - 1);
+        assertThat(log.times().findAppendTime(21)).hasValue(TIME + 21);
+        assertThat(log.times().offsetAtTime(TIME + 32)).isEqualTo(32);
+        assertThat(log.times().offsetAtTime(TIME + RECORDS - 1)).isEqualTo(RECORDS - 1);
         Instant now = Instant.ofEpochMilli(TIME + 50);
         assertThat(Retention.newStart(log, Duration.ofMillis(10), Long.MAX_VALUE, now))
                 .isEqualTo(32);
@@ -212,23 +212,24 @@ class ColdReadsTest {
 
     @Test
     void seekDownloadsOneSegmentAndOutlastsIt() throws Exception {
-        assertThatThrownBy(() -> log.offsetAtTime(TIME + 37)).isInstanceOf(SegmentNotCachedException.class);
+        assertThatThrownBy(() -> log.times().offsetAtTime(TIME + 37)).isInstanceOf(SegmentNotCachedException.class);
         tick(1);
-        assertThat(log.offsetAtTime(TIME + 37)).isEqualTo(37);
+        assertThat(log.times().offsetAtTime(TIME + 37)).isEqualTo(37);
         tick(3000);
         assertThat(cacheDisk.files()).isEmpty();
-        assertThat(log.offsetAtTime(TIME + 37)).isEqualTo(37);
+        assertThat(log.times().offsetAtTime(TIME + 37)).isEqualTo(37);
         assertThat(downloads).isEqualTo(1);
     }
 
     @Test
     void lookupByCreateTimeDownloadsOnlyTheSegmentThatHasTheTime() throws Exception {
-        assertThat(log.offsetAtCreateTime(TIME + RECORDS - 1, 0)).isEqualTo(RECORDS - 1);
-        assertThatThrownBy(() -> log.offsetAtCreateTime(TIME + 37, 0)).isInstanceOf(SegmentNotCachedException.class);
+        assertThat(log.times().offsetAtCreateTime(TIME + RECORDS - 1, 0)).isEqualTo(RECORDS - 1);
+        assertThatThrownBy(() -> log.times().offsetAtCreateTime(TIME + 37, 0))
+                .isInstanceOf(SegmentNotCachedException.class);
         tick(1);
 
-        assertThat(log.offsetAtCreateTime(TIME + 37, 0)).isEqualTo(37);
-        assertThat(log.offsetAtCreateTime(TIME + 37, 40)).isEqualTo(40);
+        assertThat(log.times().offsetAtCreateTime(TIME + 37, 0)).isEqualTo(37);
+        assertThat(log.times().offsetAtCreateTime(TIME + 37, 40)).isEqualTo(40);
         assertThat(downloads).isEqualTo(1);
     }
 
@@ -267,9 +268,9 @@ class ColdReadsTest {
         objects.keySet().forEach(log.tier()::add);
         useCache(4, 0);
 
-        assertThatThrownBy(() -> log.offsetAtTime(TIME + 21)).isInstanceOf(SegmentNotCachedException.class);
+        assertThatThrownBy(() -> log.times().offsetAtTime(TIME + 21)).isInstanceOf(SegmentNotCachedException.class);
         tick(1);
-        assertThat(log.offsetAtTime(TIME + 21)).isEqualTo(21);
+        assertThat(log.times().offsetAtTime(TIME + 21)).isEqualTo(21);
     }
 
     @Test

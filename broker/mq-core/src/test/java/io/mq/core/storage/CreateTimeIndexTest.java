@@ -43,7 +43,7 @@ class CreateTimeIndexTest {
             while (expected < bounds.size() && bounds.get(expected) < time) {
                 expected++;
             }
-            assertThat(log.offsetAtCreateTime(time, from)).isEqualTo(expected);
+            assertThat(log.times().offsetAtCreateTime(time, from)).isEqualTo(expected);
         }
     }
 
@@ -77,8 +77,20 @@ class CreateTimeIndexTest {
         append(fixture, LogFixture.TIME + 1_000_000, 40);
         appendRandom(fixture, 20);
 
-        assertThat(fixture.log().offsetAtCreateTime(LogFixture.TIME + 500_000, 0))
+        assertThat(fixture.log().times().offsetAtCreateTime(LogFixture.TIME + 500_000, 0))
                 .isEqualTo(5);
+    }
+
+    @Test
+    void damageDoesNotFailALookupBeforeItWhenTheIndexIsMissing() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        LogFixture fixture = LogFixture.open(disk, disk, 4 << 10, LogState.NEW);
+        appendRandom(fixture, 70);
+        Path first = fixture.files(".log").get(0);
+        disk.flipBit(first, 8 * (fixture.log().segmentFor(0).positionOf(10) + 20));
+        disk.delete(fixture.files(".createindex").get(0));
+
+        assertThat(fixture.log().times().offsetAtCreateTime(bounds.get(3), 3)).isEqualTo(3);
     }
 
     /** A scan would fail at the damaged headers. */
@@ -92,6 +104,6 @@ class CreateTimeIndexTest {
         fixture.log().reveal();
         fixture.files(".log").forEach(file -> disk.flipBit(file, 8 * 20));
 
-        assertThat(fixture.log().offsetAtCreateTime(bounds.get(38), 0)).isEqualTo(38);
+        assertThat(fixture.log().times().offsetAtCreateTime(bounds.get(38), 0)).isEqualTo(38);
     }
 }

@@ -140,7 +140,7 @@ class DamagedSegmentTest {
         disk.delete(files.get(0));
         disk.setContent(files.get(1), new byte[LogFixture.SEGMENT_BYTES]);
         Instant time = Instant.ofEpochMilli(LogFixture.TIME + 40);
-        assertThat(log.offsetAtTime(time.toEpochMilli())).isEqualTo(40);
+        assertThat(log.times().offsetAtTime(time.toEpochMilli())).isEqualTo(40);
         assertThat(Retention.newStart(log, Duration.ZERO, Long.MAX_VALUE, time)).isEqualTo(32);
         assertThat(Retention.newStart(log, Duration.ofMillis(30), Long.MAX_VALUE, time))
                 .isZero();

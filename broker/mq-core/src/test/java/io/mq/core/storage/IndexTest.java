@@ -62,7 +62,7 @@ class IndexTest {
             assertThat(slice.batches().get(0).baseOffset())
                     .as("offset read with " + when)
                     .isEqualTo(wanted);
-            assertThat(found.log().offsetAtTime(LogFixture.TIME + wanted))
+            assertThat(found.log().times().offsetAtTime(LogFixture.TIME + wanted))
                     .as("offset at time %d with %s", wanted, when)
                     .isEqualTo(wanted);
         }
@@ -113,7 +113,7 @@ class IndexTest {
         }
         LogFixture found = open(checkpoint);
         assertEverythingIsFound(found, "all indexes deleted");
-        assertThat(found.log().offsetAtCreateTime(Long.MAX_VALUE, 0)).isEqualTo(RECORDS);
+        assertThat(found.log().times().offsetAtCreateTime(Long.MAX_VALUE, 0)).isEqualTo(RECORDS);
         List<Path> rebuilt = found.files("index");
         assertThat(rebuilt).isEqualTo(indexes.subList(0, 6));
         assertThat(rebuilt.stream().map(disk::content).toList())
@@ -179,7 +179,8 @@ class IndexTest {
         for (LogFixture found : List.of(second, LogFixture.open(other, other, SEGMENT_BYTES, state))) {
             for (int wanted = 10; wanted < 200; wanted++) {
                 assertThat(found.payloadsFrom(wanted, 1).get(0)).isEqualTo(expected.get(wanted - 10));
-                assertThat(found.log().offsetAtTime(LogFixture.TIME + wanted)).isEqualTo(wanted);
+                assertThat(found.log().times().offsetAtTime(LogFixture.TIME + wanted))
+                        .isEqualTo(wanted);
             }
         }
     }
@@ -204,7 +205,7 @@ class IndexTest {
             for (int wanted = 10; wanted < 160; wanted++) {
                 assertThat(found.payloadsFrom(wanted, 1).get(0)).isEqualTo("m" + (wanted - 10));
             }
-            assertThat(found.log().offsetAtTime(LogFixture.TIME + 50)).isEqualTo(10);
+            assertThat(found.log().times().offsetAtTime(LogFixture.TIME + 50)).isEqualTo(10);
         }
     }
 
@@ -225,7 +226,7 @@ class IndexTest {
             some.log().reveal();
             for (LogFixture found : List.of(some, LogFixture.open(other, other, SEGMENT_BYTES, some.forced()))) {
                 for (long wanted = LogFixture.TIME; wanted < LogFixture.TIME + 2200; wanted += 13) {
-                    assertThat(found.log().offsetAtTime(wanted))
+                    assertThat(found.log().times().offsetAtTime(wanted))
                             .as("offset at time %d", wanted - LogFixture.TIME)
                             .isEqualTo(firstAtOrAfter(times, wanted));
                 }

@@ -61,7 +61,7 @@ class SegmentCleaningTest {
         for (SegmentLog each : List.of(log, fixture.recovered(checkpoint).log())) {
             assertThat(offsets(each)).isEqualTo(cleanedBefore(48));
             assertThat(offsets(each, new LogCursor(20))).startsWith(21L, 24L);
-            assertThat(each.offsetAtTime(LogFixture.TIME + 21)).isBetween(19L, 21L);
+            assertThat(each.times().offsetAtTime(LogFixture.TIME + 21)).isBetween(19L, 21L);
             assertThat(each.closedSegments())
                     .extracting(ClosedSegment::endOffset)
                     .containsExactly(48L, 64L);
@@ -188,12 +188,12 @@ class SegmentCleaningTest {
         SimulatedDisk disk = new SimulatedDisk();
         use(LogFixture.open(disk, disk, LogFixture.SEGMENT_BYTES, 1 << 20, LogState.NEW)
                 .append(RECORDS));
-        long before = log.contentVersion();
+        long before = log.replacements().contentVersion();
 
         Cleanings.clean(log, 0, 32, THIRDS);
 
         assertThat(offsets(log)).isEqualTo(cleanedBefore(32));
-        assertThat(log.contentVersion()).isNotEqualTo(before);
+        assertThat(log.replacements().contentVersion()).isNotEqualTo(before);
     }
 
     @Test

@@ -91,7 +91,7 @@ class SegmentDamageTest {
             LogFixture found = fixture.reopened(checkpoint);
             for (int wanted = 0; wanted < RECORDS; wanted += 13) {
                 try {
-                    assertThat(found.log().offsetAtTime(TIME + wanted))
+                    assertThat(found.log().times().offsetAtTime(TIME + wanted))
                             .as("offset at time %d with a bit of %s@%d flipped", wanted, file, at)
                             .isEqualTo(wanted);
                 } catch (CorruptFileException e) {

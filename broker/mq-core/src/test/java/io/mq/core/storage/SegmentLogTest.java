@@ -37,7 +37,7 @@ class SegmentLogTest {
         assertThat(log.start()).isZero();
         assertThat(log.end()).isZero();
         assertThat(log.read(new LogCursor(0), 1000).isEmpty()).isTrue();
-        assertThat(log.offsetAtTime(0)).isZero();
+        assertThat(log.times().offsetAtTime(0)).isZero();
         assertThat(log.pieces()).isEmpty();
         assertThat(fixture.disk().files()).isEmpty();
     }
@@ -211,12 +211,12 @@ class SegmentLogTest {
     void searchByTimeReturnsTheFirstOffsetAtOrAfterThatTime() throws IOException {
         fixture.append(RECORDS_OF_THREE_SEGMENTS);
         for (int wanted = 0; wanted < RECORDS_OF_THREE_SEGMENTS; wanted++) {
-            assertThat(log.offsetAtTime(TIME + wanted)).isEqualTo(wanted);
+            assertThat(log.times().offsetAtTime(TIME + wanted)).isEqualTo(wanted);
         }
-        assertThat(log.offsetAtTime(0)).isZero();
-        assertThat(log.offsetAtTime(TIME + 1000)).isEqualTo(RECORDS_OF_THREE_SEGMENTS);
+        assertThat(log.times().offsetAtTime(0)).isZero();
+        assertThat(log.times().offsetAtTime(TIME + 1000)).isEqualTo(RECORDS_OF_THREE_SEGMENTS);
         log.advanceStart(20);
-        assertThat(log.offsetAtTime(TIME)).isEqualTo(20);
+        assertThat(log.times().offsetAtTime(TIME)).isEqualTo(20);
     }
 
     @Test
@@ -225,10 +225,10 @@ class SegmentLogTest {
             fixture.append(TIME + time, "x".repeat(900));
         }
         log.reveal();
-        assertThat(log.offsetAtTime(TIME + 10)).isZero();
-        assertThat(log.offsetAtTime(TIME + 11)).isEqualTo(1);
-        assertThat(log.offsetAtTime(TIME + 21)).isEqualTo(4);
-        assertThat(log.offsetAtTime(TIME + 31)).isEqualTo(7);
+        assertThat(log.times().offsetAtTime(TIME + 10)).isZero();
+        assertThat(log.times().offsetAtTime(TIME + 11)).isEqualTo(1);
+        assertThat(log.times().offsetAtTime(TIME + 21)).isEqualTo(4);
+        assertThat(log.times().offsetAtTime(TIME + 31)).isEqualTo(7);
     }
 
     /** Retention can delete a segment's file after a search has obtained the list of segments. */
@@ -237,8 +237,8 @@ class SegmentLogTest {
         LogFixture cold = fixture.append(RECORDS_OF_THREE_SEGMENTS).reopened(fixture.forced());
         cold.log().advanceStart(20);
         cold.disk().delete(cold.files(".log").get(0));
-        assertThat(cold.log().offsetAtTime(TIME + 3)).isEqualTo(20);
-        assertThat(cold.log().offsetAtTime(TIME + 30)).isEqualTo(30);
+        assertThat(cold.log().times().offsetAtTime(TIME + 3)).isEqualTo(20);
+        assertThat(cold.log().times().offsetAtTime(TIME + 30)).isEqualTo(30);
     }
 
     @Test
@@ -246,7 +246,8 @@ class SegmentLogTest {
         LogFixture cold = fixture.append(RECORDS_OF_THREE_SEGMENTS).reopened(fixture.forced());
         cold.log().advanceStart(10);
         cold.disk().delete(cold.files(".log").get(0));
-        assertThat(catchThrowableOfType(IOException.class, () -> cold.log().offsetAtTime(TIME + 3)))
+        assertThat(catchThrowableOfType(
+                        IOException.class, () -> cold.log().times().offsetAtTime(TIME + 3)))
                 .isNotNull();
     }
 

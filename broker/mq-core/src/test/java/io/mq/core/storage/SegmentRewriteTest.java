@@ -77,7 +77,8 @@ class SegmentRewriteTest {
         for (LogFixture each : List.of(fixture, fixture.recovered(checkpoint))) {
             for (int offset = 0; offset < RECORDS; offset++) {
                 assertThat(numbers(each, offset)).isEqualTo(numbersFrom(offset));
-                assertThat(each.log().offsetAtTime(LogFixture.TIME + offset)).isEqualTo(offset);
+                assertThat(each.log().times().offsetAtTime(LogFixture.TIME + offset))
+                        .isEqualTo(offset);
             }
             assertThat(each.log().sizeInBytes())
                     .isEqualTo(each.files(".log").stream()

@@ -9,6 +9,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
 import io.mq.core.overview.Gauges;
+import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.ClosedSegment;
 import java.io.Closeable;
 import java.time.Duration;
@@ -74,21 +75,20 @@ public final class Compaction implements Closeable {
         }
     }
 
-    /** Returns the clean points of every other node that has a replica, or empty if any of them is unknown. */
+    /** Returns the clean points of the other nodes, or empty if those of any replica are unknown. */
     static Optional<List<Map<PartitionId, Long>>> otherReplicas(Gauges.Gathered cluster, String nodeId, int shards) {
         if (cluster.shards().size() < shards
                 || cluster.shards().stream().anyMatch(shard -> shard.replicas().isEmpty())) {
             return Optional.empty();
         }
-        List<String> others = cluster.shards().stream()
+        boolean isComplete = cluster.shards().stream()
                 .flatMap(shard -> shard.replicas().stream())
                 .map(ClusterDescription.Replica::nodeId)
-                .filter(other -> !other.equals(nodeId))
-                .distinct()
-                .toList();
-        return cluster.reports().keySet().containsAll(others)
-                ? Optional.of(others.stream()
-                        .map(other -> cluster.reports().get(other).cleanPoints())
+                .allMatch(id -> id.equals(nodeId) || cluster.reports().containsKey(id));
+        // A node that is still joining counts too, because it stores records before the shard lists it.
+        return isComplete
+                ? Optional.of(cluster.reports().values().stream()
+                        .map(NodeReport::cleanPoints)
                         .toList())
                 : Optional.empty();
     }

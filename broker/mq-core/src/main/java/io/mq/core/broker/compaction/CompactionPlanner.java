@@ -91,13 +91,14 @@ final class CompactionPlanner {
         long now = clock.millis();
         long age = now
                 - log.segments()
+                        .times()
                         .findAppendTime(log.segments().tier().skipGap(limit))
                         .orElse(now);
         // If the minimum is the greater one, records would otherwise become overdue one at a time, each for a pass.
         if (age - (lagMax > lagMin ? 0 : Math.min(age, lagMin)) < lagMax) {
             return 0;
         }
-        return lagMin == 0 ? end : log.segments().offsetAtTime(now - lagMin + 1);
+        return lagMin == 0 ? end : log.segments().times().offsetAtTime(now - lagMin + 1);
     }
 
     /**

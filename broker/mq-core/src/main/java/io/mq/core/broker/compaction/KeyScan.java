@@ -2,12 +2,11 @@ package io.mq.core.broker.compaction;
 
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordCodec;
+import io.mq.batch.RecordReader;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.storage.ClosedSegment;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The first half of a pass: maps each key to the offset before which its records are obsolete.
@@ -21,6 +20,7 @@ final class KeyScan {
     private final CleanedLog log;
     private final BatchWalk tombstones;
     private final BatchWalk dirty;
+    private final RecordReader reader = new RecordReader();
     private CleaningPlan plan;
     private boolean isFull;
 
@@ -52,11 +52,11 @@ final class KeyScan {
             // Readers skip this record, so it must not replace one that they can read.
             return true;
         }
-        Optional<ByteBuffer> key = RecordCodec.key(record.encoded());
-        if (key.isEmpty() || (isExpired && !RecordCodec.isTombstone(record.encoded()))) {
+        reader.read(record.encoded());
+        if (reader.key() == null || (isExpired && !reader.isTombstone())) {
             return true;
         }
-        return keys.tryPut(key.get(), isExpired ? record.offset() + 1 : record.offset());
+        return keys.tryPut(reader.key(), isExpired ? record.offset() + 1 : record.offset());
     }
 
     boolean isDone() {

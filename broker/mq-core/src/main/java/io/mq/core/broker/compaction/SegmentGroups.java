@@ -26,8 +26,9 @@ final class SegmentGroups {
         ClosedSegment last = rest.remove();
         List<ClosedSegment> group = new ArrayList<>(List.of(last));
         long bytes = last.bytes();
-        long oldestMillis =
-                log.findAppendTime(Math.max(last.baseOffset(), log.start())).orElse(0);
+        long oldestMillis = log.times()
+                .findAppendTime(Math.max(last.baseOffset(), log.start()))
+                .orElse(0);
         for (ClosedSegment next = rest.peek(); next != null; next = rest.peek()) {
             bytes += next.bytes();
             if (bytes > bytesMax

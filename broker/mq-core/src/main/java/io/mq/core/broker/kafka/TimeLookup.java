@@ -98,7 +98,7 @@ final class TimeLookup {
         private void step() {
             nextOffset = context.readers()
                     .of(partition.id, partition.log)
-                    .locate(log -> log.offsetAtCreateTime(timeMillis, nextOffset))
+                    .locate(log -> log.times().offsetAtCreateTime(timeMillis, nextOffset))
                     .orThrow();
             if (nextOffset < end) {
                 RecordScan scan = new RecordScan(state, context, partition, nextOffset);

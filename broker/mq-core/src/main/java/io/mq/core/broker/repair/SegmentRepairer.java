@@ -160,8 +160,13 @@ public final class SegmentRepairer implements CopySearch {
         replicas.ifPresent(others -> attempt.useReplicas(others, shard.number(), name.log()));
         Optional<CompactionState> compaction = shard.state().compactions().find(name.log());
         if (replicas.isPresent() && compaction.isPresent()) {
+            // After a restore, all replicas have the same records, but the hold keeps them from getting a clean point.
+            boolean isHeld = shard.state().retentionHold().covers(name.topic());
             attempt.useOtherVersions(
-                    replicas.get(), shard, name.log(), compaction.get().horizon());
+                    replicas.get(),
+                    shard,
+                    name.log(),
+                    isHeld ? 0 : compaction.get().horizon());
         }
         store.ifPresent(attempt::useStore);
         if (!attempt.sources().isEmpty()) {

@@ -9,16 +9,21 @@ import io.mq.batch.Records;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.repair.CorruptionReports;
+import io.mq.core.broker.repair.SegmentCopy;
+import io.mq.core.broker.repair.SegmentRepairer;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +42,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -171,6 +179,35 @@ final class CleanerFixture implements AutoCloseable {
         plan();
         clean();
         plan();
+    }
+
+    /** Runs a repair of the first segment, and returns the clean point that it requires of the other replicas. */
+    long cleanPointThatARepairDemands() {
+        AtomicLong demanded = new AtomicLong(-1);
+        ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+        SegmentRepairer repairer = new SegmentRepairer(
+                context.shards(),
+                new CorruptionReports(context.shards()),
+                context.keyring(),
+                Optional.empty(),
+                () -> Long.MAX_VALUE,
+                () -> nanos,
+                thread);
+        repairer.start(Optional.of(new SegmentCopy.Replicas() {
+            @Override
+            public List<SegmentCopy> copies(int shard, PartitionId log, long baseOffset) {
+                return List.of();
+            }
+
+            @Override
+            public Map<String, DamagedSegment.OtherVersion> versions(int shard, PartitionId log, long horizon) {
+                demanded.set(horizon);
+                return Map.of();
+            }
+        }));
+        repairer.searchAgain(List.of(new Place(partition(), 0))).join();
+        thread.shutdown();
+        return demanded.get();
     }
 
     Shard shard() {

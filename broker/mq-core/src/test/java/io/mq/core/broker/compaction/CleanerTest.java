@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.CompressedDamage;
 import io.mq.batch.Compression;
+import io.mq.batch.RecordBatch;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
@@ -182,6 +183,9 @@ class CleanerTest {
         Gauges.Gathered all = new Gauges.Gathered(List.of(), shards, Map.of("n2", report, "n3", report));
 
         assertThat(Compaction.otherReplicas(all, "n1", 1)).contains(List.of(points, points));
+        Map<String, NodeReport> withJoining = Map.of("n2", report, "n3", report, "joining", report);
+        assertThat(Compaction.otherReplicas(new Gauges.Gathered(List.of(), shards, withJoining), "n1", 1))
+                .contains(List.of(points, points, points));
         assertThat(Compaction.otherReplicas(all, "n1", 2))
                 .as("a shard is unknown")
                 .isEmpty();
@@ -261,6 +265,24 @@ class CleanerTest {
         fixture.clean();
         assertThat(fixture.offsets()).hasSize(4);
         assertThat(fixture.memory.used()).isZero();
+    }
+
+    @Test
+    void repairNeedsACleanReplicaUnlessTheRetentionHoldPreventsCleaning() throws IOException {
+        createWithDeletedKey();
+        fixture.compactAfter(DAY);
+        fixture.compactAfter(DAY);
+        Path segment = fixture.disk.files().stream()
+                .filter(file -> file.toString().matches(".*/t-1/.*\\.log"))
+                .min(Path::compareTo)
+                .orElseThrow();
+        fixture.restart(RetentionHoldState::withHold);
+        fixture.disk.flipBit(segment, 8 * (RecordBatch.HEADER_BYTES + 2));
+        fixture.log().damage().report(0, new IOException("a flipped bit"));
+
+        assertThat(fixture.cleanPointThatARepairDemands()).isZero();
+        fixture.node.broker().retentionHold().end().join();
+        assertThat(fixture.cleanPointThatARepairDemands()).isEqualTo(4);
     }
 
     @Test
