@@ -97,6 +97,11 @@ final class MemberTracker {
             groups.members().leave(group, id, "");
         } else if (groups.members().renew(group, id)) {
             groups.members().locate(group, id, address(), origin());
+            // A fetch names no group, so only this connection can be listed under it.
+            call.session()
+                    .clientCall()
+                    .ifPresent(client ->
+                            groups.members().topicsOf(group, id).forEach(topic -> client.reads(topic, group)));
         } else if (error == Errors.NONE) {
             return new MemberAdoption(broker, coordinator.service()).adopt(List.of(group));
         }

@@ -9,6 +9,7 @@ import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.group.SeekRequest;
@@ -87,6 +88,15 @@ class CoordinatorTest {
         assertThat(committed("g")).hasValue(100);
         assertThat(member.commit(7)).isEqualTo(Errors.NONE);
         assertThat(committed("g")).hasValue(7);
+    }
+
+    @Test
+    void connectionOfAMemberIsListedUnderItsGroup() {
+        assertThat(member("g").join().heartbeat()).isEqualTo(Errors.NONE);
+
+        assertThat(kafka.sessions().clients().report())
+                .flatExtracting(ClientDescription::flows)
+                .anyMatch(flow -> flow.group().equals("g") && flow.topic().equals("t"));
     }
 
     @Test

@@ -134,6 +134,12 @@ public final class KafkaMembers {
         }
     }
 
+    /** Returns the topics in which a member has partitions. */
+    public synchronized Set<String> topicsOf(String name, String id) {
+        Member member = find(name, id);
+        return member == null ? Set.of() : member.assigned.keySet();
+    }
+
     /** Raises the charge of a known member to {@code sentBytes}, or throws like {@link #admit}. */
     public synchronized void grow(String name, String id, long sentBytes) {
         Member member = find(name, id);
