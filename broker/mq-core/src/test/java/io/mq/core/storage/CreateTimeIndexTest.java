@@ -87,7 +87,7 @@ class CreateTimeIndexTest {
         LogFixture fixture = LogFixture.open(disk, disk, 4 << 10, LogState.NEW);
         appendRandom(fixture, 70);
         Path first = fixture.files(".log").get(0);
-        disk.flipBit(first, 8 * (fixture.log().segmentFor(0).positionOf(10) + 20));
+        disk.flipBit(first, 8L * (fixture.log().segmentFor(0).positionOf(10) + 20));
         disk.delete(fixture.files(".createindex").get(0));
 
         assertThat(fixture.log().times().offsetAtCreateTime(bounds.get(3), 3)).isEqualTo(3);
