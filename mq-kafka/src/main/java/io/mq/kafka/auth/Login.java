@@ -11,6 +11,7 @@ import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.api.ThrottledWarning;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,6 +45,10 @@ public final class Login implements AutoCloseable {
 
     /** Clients convert the lifetime to nanoseconds, which must not overflow. */
     private static final Duration LIFETIME_MAX = Duration.ofDays(1);
+
+    /** Clients report these refusals only as timeouts. */
+    private static final ThrottledWarning REFUSALS =
+            new ThrottledWarning(Login.class, "Refused a Kafka client at {0}: {1}");
 
     private final Sessions sessions;
     private final ClientSocket listing;
@@ -121,6 +126,7 @@ public final class Login implements AutoCloseable {
             clientId = cut(call.clientId());
             signInWithoutSasl();
         } catch (RuntimeException e) {
+            REFUSALS.log(call.clientAddress(), e.getMessage());
             call.closeConnection(e.getMessage());
             throw e;
         }
@@ -193,6 +199,7 @@ public final class Login implements AutoCloseable {
         if (Failures.hasReason(failure, Reason.BROKER_BUSY) || Failures.hasReason(failure, Reason.QUOTA_EXCEEDED)) {
             // Clients give up after any error in this response, but connect again after a disconnect.
             call.omitResponse();
+            REFUSALS.log(call.clientAddress(), Failures.cause(failure).getMessage());
         }
         return refuse(
                 call, Errors.SASL_AUTHENTICATION_FAILED, KafkaErrors.of(failure).message());

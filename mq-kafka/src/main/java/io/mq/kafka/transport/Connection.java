@@ -36,6 +36,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 final class Connection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = System.getLogger(Connection.class.getName());
+    private static final ThrottledWarning SLOW = new ThrottledWarning(
+            Connection.class,
+            "Closing the Kafka connection from {0}: it {1} too slowly while memory is scarce; if this recurs, raise the heap");
+
     private static final ThrottledWarning MALFORMED =
             new ThrottledWarning(Connection.class, "Closing the Kafka connection from {0}: {1}");
 
@@ -266,12 +270,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (now - activeNanos > shared.config().idleTimeout().toNanos()) {
             close("it is idle");
         } else if (frames.isStalled(now)) {
-            close("it sends a request too slowly while memory is scarce");
+            closeAsSlow("sends a request");
         } else if (oldest != null && isStalled(oldest, now)) {
-            close("it reads a response too slowly while memory is scarce");
+            closeAsSlow("reads a response");
         } else {
             advance();
         }
+    }
+
+    private void closeAsSlow(String activity) {
+        SLOW.log(clientAddress, activity);
+        close("it is too slow");
     }
 
     private boolean isStalled(Write oldest, long now) {
