@@ -64,6 +64,8 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
     private final Map<String, String> settings = new HashMap<>(Map.of(
             "mq.kafka.addr",
             "127.0.0.1:0",
+            "mq.kafka.heartbeat-interval",
+            "1s",
             "mq.kafka.initial-rebalance-delay",
             "0s",
             StorageSettings.JOURNAL_FILE_BYTES.key(),

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
@@ -125,6 +126,19 @@ final class Coordinator implements AutoCloseable {
     /** Returns why the coordinator must be replaced, if it must. */
     Optional<Throwable> failure() {
         return log.failure();
+    }
+
+    /**
+     * Runs a request, and replaces its outcome with NOT_COORDINATOR if this coordinator has stopped meanwhile. Kafka
+     * answers the requests that are queued at a shutdown with UNKNOWN_SERVER_ERROR, at which clients give up.
+     */
+    <T> CompletableFuture<T> serve(Function<Coordinator, CompletableFuture<T>> request) {
+        CompletableFuture<T> outcome = CompletableFuture.completedFuture(this).thenCompose(request);
+        return outcome.handle((result, error) -> failure())
+                .thenCompose(stop -> stop.isEmpty()
+                        ? outcome
+                        : CompletableFuture.failedFuture(
+                                Errors.NOT_COORDINATOR.exception(stop.get().getMessage())));
     }
 
     /**

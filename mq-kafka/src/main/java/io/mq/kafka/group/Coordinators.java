@@ -42,9 +42,6 @@ final class Coordinators implements AutoCloseable {
     /** The session timeout in the consumer protocol, where the server chooses it. Kafka's default. */
     static final Duration CONSUMER_SESSION = Duration.ofSeconds(45);
 
-    /** Each step of a rebalance in the consumer protocol waits for a heartbeat. Kafka's default is 5 s. */
-    private static final int CONSUMER_HEARTBEAT_MILLIS = 1000;
-
     private final Broker broker;
     private final KafkaGroups groups;
     private final int shards;
@@ -76,6 +73,8 @@ final class Coordinators implements AutoCloseable {
         int membersMax = configuration.get(LimitSettings.GROUP_MEMBERS_MAX);
         int delay = Math.toIntExact(
                 configuration.get(KafkaSettings.INITIAL_REBALANCE_DELAY).toMillis());
+        int heartbeat = Math.toIntExact(
+                configuration.get(KafkaSettings.HEARTBEAT_INTERVAL).toMillis());
         return GroupCoordinatorConfig.fromProps(Map.ofEntries(
                 Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, 1),
                 Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_BACKGROUND_THREADS_CONFIG, 1),
@@ -84,11 +83,8 @@ final class Coordinators implements AutoCloseable {
                 Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, membersMax),
                 Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_SESSION_TIMEOUT_MS_CONFIG, (int)
                         CONSUMER_SESSION.toMillis()),
-                Map.entry(
-                        GroupCoordinatorConfig.CONSUMER_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, CONSUMER_HEARTBEAT_MILLIS),
-                Map.entry(
-                        GroupCoordinatorConfig.CONSUMER_GROUP_MIN_HEARTBEAT_INTERVAL_MS_CONFIG,
-                        CONSUMER_HEARTBEAT_MILLIS),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, heartbeat),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MIN_HEARTBEAT_INTERVAL_MS_CONFIG, heartbeat),
                 // The coordinator forgets empty groups within KafkaMembers.EMPTY_GROUP_LIFETIME. That deletes no
                 // committed offset, because it has only copies.
                 Map.entry(GroupCoordinatorConfig.OFFSETS_RETENTION_MINUTES_CONFIG, 1),
@@ -141,7 +137,8 @@ final class Coordinators implements AutoCloseable {
                             LOG.log(Level.INFO, "Coordinating the Kafka groups of shard {0}", shard);
                             return coordinator
                                     .load()
-                                    .thenCompose(loaded -> new MemberAdoption(broker, coordinator.service()).adoptAll())
+                                    .thenCompose(loaded -> coordinator.serve(
+                                            it -> new MemberAdoption(broker, it.service()).adoptAll()))
                                     .thenRun(() -> groups.loaded(epoch))
                                     .thenApply(adopted -> coordinator);
                         },

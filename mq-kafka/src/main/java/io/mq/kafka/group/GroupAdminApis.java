@@ -66,8 +66,8 @@ final class GroupAdminApis {
     private CompletableFuture<ListGroupsResponseData> list(Call call, ListGroupsRequestData request) {
         call.session().requireUser();
         return GroupRequests.all(requests.coordinators().all().stream()
-                        .map(started -> started.thenCompose(coordinator ->
-                                coordinator.service().listGroups(call.context(), new ListGroupsRequestData())))
+                        .map(started -> started.thenCompose(coordinator -> coordinator.serve(
+                                it -> it.service().listGroups(call.context(), new ListGroupsRequestData()))))
                         .toList())
                 .thenApplyAsync(listings -> merge(requests.session(call), listings, request), call.worker())
                 // Kafka's admin client retries this request only for a coordinator that is loading or unavailable.

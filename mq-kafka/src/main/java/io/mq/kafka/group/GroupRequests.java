@@ -42,7 +42,7 @@ record GroupRequests(Broker broker, Coordinators coordinators) {
                     permission.accept(session(call), name);
                     return coordinators.of(name);
                 })
-                .thenComposeAsync(action, call.worker());
+                .thenComposeAsync(coordinator -> coordinator.serve(action), call.worker());
     }
 
     static ApiError errorOf(Throwable failure) {

@@ -15,6 +15,7 @@ import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.config.Configuration;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
@@ -26,13 +27,19 @@ import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestUsers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +140,26 @@ class CoordinatorTest {
 
         await().until(() ->
                 groups().members().hasMembers("modern") && groups().members().hasMembers("g"));
+    }
+
+    @Test
+    void requestsThatAreQueuedWhenTheCoordinatorStopsCanBeRetried() {
+        List<CompletableFuture<Short>> codes = new ArrayList<>();
+        Configuration defaults = Configuration.read(Set.of(), key -> Optional.empty());
+        try (Coordinators coordinators = new Coordinators(kafka.broker(), defaults)) {
+            Coordinator coordinator = coordinators.of("g").join();
+            Thread test = Thread.currentThread();
+            for (int i = 0; i < 500; i++) {
+                codes.add(coordinator
+                        .serve(it -> it.service().listGroups(null, new ListGroupsRequestData()))
+                        .handle((response, failure) -> {
+                            // Slows the coordinator's thread, so that its queue grows.
+                            LockSupport.parkNanos(Thread.currentThread() == test ? 0 : 1_000_000);
+                            return failure == null ? response.errorCode() : GroupRequests.codeOf(failure);
+                        }));
+            }
+        }
+        assertThat(GroupRequests.all(codes).join()).isSubsetOf(Errors.NONE.code(), Errors.NOT_COORDINATOR.code());
     }
 
     @Test

@@ -47,6 +47,13 @@ public final class KafkaSettings {
             Duration.ofMinutes(5),
             "How long an empty Kafka group with the classic protocol waits for more members before it assigns partitions.");
 
+    public static final Setting<Duration> HEARTBEAT_INTERVAL = GROUP.duration(
+            "mq.kafka.heartbeat-interval",
+            "5s",
+            Duration.ofMillis(100),
+            Duration.ofSeconds(15),
+            "How often the members of a Kafka group with the consumer protocol send heartbeats. A shorter interval speeds up rebalances, but librdkafka also uses it as a timeout.");
+
     public static final Setting<Integer> CONNECTIONS_MAX = GROUP.integer(
             "mq.kafka.connections-max", "10000", 1, 1_000_000, "Maximum number of open Kafka connections.");
 

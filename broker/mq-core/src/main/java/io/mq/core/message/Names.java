@@ -32,17 +32,19 @@ public final class Names {
         throw BrokerException.of(
                 Reason.INVALID_NAME,
                 "%s '%s' is not a valid name: use 1 to %d characters of A-Z a-z 0-9 . _ - (and not just '.' or '..')%s"
-                        .formatted(field, shown, charsMax, jmsHint(field, name, charsMax)),
+                        .formatted(field, shown, charsMax, escapeHint(field, name, charsMax)),
                 Map.of("field", field));
     }
 
     /** A JMS queue is a topic and a group, so the hint applies to both, but not to a consumer. */
-    private static String jmsHint(String field, String name, int charsMax) {
+    private static String escapeHint(String field, String name, int charsMax) {
         if (field.equals("consumer_id") || name.length() > charsMax) {
             return "";
         }
         String escaped = NameEscapes.ofDestination(name);
-        return isValid(escaped, charsMax) ? "; for the JMS destination of that name, use '%s'".formatted(escaped) : "";
+        return isValid(escaped, charsMax)
+                ? "; for the JMS destination or Kafka group of that name, use '%s'".formatted(escaped)
+                : "";
     }
 
     /** Returns the source topic's name for a dead-letter topic, or empty for any other topic. */

@@ -166,7 +166,9 @@ public record ServerOptions(
 
     /** Opens the Kafka listener on the given host. A new group does not wait for more members before it starts. */
     public ServerOptions withKafka(String host) {
-        return with(KAFKA_ADDRESS, host + ":" + Ports.free()).with("mq.kafka.initial-rebalance-delay", "0s");
+        return with(KAFKA_ADDRESS, host + ":" + Ports.free())
+                .with("mq.kafka.initial-rebalance-delay", "0s")
+                .with("mq.kafka.heartbeat-interval", "1s");
     }
 
     /** Returns the {@code host:port} that {@link #withKafka} chose. */
