@@ -15,8 +15,10 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterOperations;
+import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
@@ -253,6 +255,10 @@ class ClusterOperationsTest {
         String follower = leader.equals("n3") ? "n2" : "n3";
         ClusterNode clusterNode = cluster.node(follower).clusterNode();
         long term = shardAt(follower).term();
+        cluster.node(leader).clusterNode().kafkaDirectory().advertise(Optional.of(new HostAndPort("127.0.0.1", 9092)));
+        await().during(Duration.ofSeconds(1))
+                .atMost(SOON)
+                .until(() -> !clusterNode.kafkaDirectory().others().isEmpty());
         cluster.hide(leader, follower);
         await().during(Duration.ofSeconds(1))
                 .atMost(SOON)
@@ -263,6 +269,10 @@ class ClusterOperationsTest {
                                 .filter(other -> other.nodeId().equals(leader))
                                 .isPresent());
         assertThat(shardAt(follower).term()).isEqualTo(term);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(clusterNode.kafkaDirectory().others())
+                        .extracting(KafkaDirectory.Listener::nodeId)
+                        .containsExactly(leader));
     }
 
     @Test

@@ -331,6 +331,11 @@ final class ClusterMaintenance {
         return self;
     }
 
+    /** Returns the other nodes that lead a shard. They need not be in the JGroups view. */
+    Stream<NodeInfo> otherLeaders() {
+        return shards.stream().flatMap(shard -> shard.otherLeader().stream());
+    }
+
     boolean isMember() {
         return identity.filter(known -> known.standing() == Standing.MEMBER).isPresent();
     }

@@ -3,7 +3,9 @@ package io.mq.cluster.node;
 import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -19,7 +21,11 @@ record PeerListeners(Peers peers, ClusterMaintenance maintenance, Executor maint
     @Override
     public List<Listener> others() {
         NodeInfo self = maintenance.self();
-        return peers.present().stream()
+        Map<String, NodeInfo> nodes = new TreeMap<>();
+        // A leader that only the cluster coordinator cannot reach leaves the view, but clients still need it.
+        maintenance.otherLeaders().forEach(leader -> nodes.put(leader.nodeId(), leader));
+        peers.present().forEach(node -> nodes.put(node.nodeId(), node));
+        return nodes.values().stream()
                 .filter(node -> self.cluster().filter(node::isIn).isPresent())
                 .filter(node ->
                         !node.nodeId().equals(self.nodeId()) && node.kafka().isPresent())

@@ -63,8 +63,10 @@ final class ReplicaMaintenance {
     private final FullDiskRecovery fullDisk;
     private final LagDetector lag;
 
-    /** The addresses of all members seen since startup, by peer id. */
-    private final Map<String, NodeAddresses> knownAddresses = new HashMap<>();
+    /** All members seen since startup, by peer id. */
+    private final Map<String, NodeInfo> knownMembers = new HashMap<>();
+
+    private volatile Optional<NodeInfo> otherLeader = Optional.empty();
 
     /**
      * When this replica began to wait for its promotion to voter to take effect. Reset to the current time while no
@@ -330,11 +332,12 @@ final class ReplicaMaintenance {
     }
 
     private void updateLeader(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
-        members.forEach(member -> knownAddresses.put(member.peerId(), member.addresses()));
+        members.forEach(member -> knownMembers.put(member.peerId(), member));
         // Between this node's election and its first commit, calls wait as if there were no leader.
-        Optional<NodeAddresses> leader = status.leader().isEmpty() || status.roleOf(self.peerId()) == Role.LEADER
+        otherLeader = status.leader().isEmpty() || status.roleOf(self.peerId()) == Role.LEADER
                 ? Optional.empty()
-                : addressesOf(status.leader().get(), status.term(), members);
+                : findAlive(status.leader().get(), status.term(), members);
+        Optional<NodeAddresses> leader = otherLeader.map(NodeInfo::addresses);
         if (term >= 0 && status.term() > term) {
             elections.incrementAndGet();
         }
@@ -357,14 +360,13 @@ final class ReplicaMaintenance {
     }
 
     /**
-     * Returns the leader's addresses, or empty if the leader appears to have failed.
+     * Returns the leader, or empty if it appears to have failed.
      *
      * <p>A leader that has left the JGroups view has not necessarily failed. The cluster coordinator defines the view,
      * and may be the only node that cannot reach the leader. The leader therefore still counts as alive if it has won
      * an election or contacted this replica since it left the view.
      */
-    private Optional<NodeAddresses> addressesOf(String leader, long leaderTerm, List<NodeInfo> members)
-            throws IOException {
+    private Optional<NodeInfo> findAlive(String leader, long leaderTerm, List<NodeInfo> members) throws IOException {
         if (members.stream().anyMatch(member -> member.peerId().equals(leader))) {
             seenTerm = leaderTerm;
             lostNanos = OptionalLong.empty();
@@ -378,7 +380,7 @@ final class ReplicaMaintenance {
                 return Optional.empty();
             }
         }
-        return Optional.ofNullable(knownAddresses.get(leader));
+        return Optional.ofNullable(knownMembers.get(leader));
     }
 
     /** Mentions recovery only without a majority, because it can lose data. */
@@ -395,6 +397,7 @@ final class ReplicaMaintenance {
     }
 
     void clearLeader() {
+        otherLeader = Optional.empty();
         role = Role.ABSENT;
         components.leadership().update(false, Optional.empty());
     }
@@ -404,6 +407,10 @@ final class ReplicaMaintenance {
     /** Returns the problem that keeps this node from participating in the shard, or an empty string. */
     String problem() {
         return problem;
+    }
+
+    Optional<NodeInfo> otherLeader() {
+        return otherLeader;
     }
 
     Availability availability() {
