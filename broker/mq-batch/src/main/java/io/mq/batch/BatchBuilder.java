@@ -25,13 +25,15 @@ public final class BatchBuilder {
 
     private int count;
     private boolean hasTtl;
-    private CreateTimes createTimes;
+    private BoundsCollector bounds;
 
     /** The position of the length prefix of the record that {@link #beginRecord} opened. */
     private int openLengthAt;
 
     /** The position of the open record's first field. */
     private int openFieldsAt;
+
+    private int openPriority;
 
     /** Creates an empty builder whose batches are compressed with this codec. */
     public BatchBuilder(Compression compression) {
@@ -67,7 +69,7 @@ public final class BatchBuilder {
         encode(record, size, buffer);
         count++;
         hasTtl |= record.hasTtl();
-        createTimes.add(record.createTimeMillis().orElse(RecordCodec.NO_CREATE_TIME));
+        bounds.add(record);
     }
 
     /**
@@ -92,7 +94,8 @@ public final class BatchBuilder {
             RecordCodec.putBytes(buffer, RecordCodec.KEY, key);
         }
         RecordCodec.putScalars(buffer, createTimeMillis, payload == null);
-        createTimes.add(createTimeMillis);
+        bounds.addCreateTime(createTimeMillis);
+        openPriority = Priority.DEFAULT;
     }
 
     /** Adds a header to the open record. The value may be null. */
@@ -106,12 +109,14 @@ public final class BatchBuilder {
         int size = RecordCodec.fieldSize(validName.remaining()) + optionalFieldSize(value);
         ensureCapacity(RecordCodec.fieldSize(size));
         Varint.put(buffer, value != null && RecordCodec.isUtf8(value) ? RecordCodec.HEADER : RecordCodec.RAW_HEADER);
+        int lengthAt = buffer.position();
         Varint.put(buffer, size);
         RecordCodec.putBytes(buffer, RecordCodec.ENTRY_NAME, validName);
         if (value != null) {
             RecordCodec.putBytes(buffer, RecordCodec.ENTRY_VALUE, value);
         }
         hasTtl |= name.equals(TTL_NAME) || name.equals(EXPIRES_NAME);
+        openPriority = Priority.inHeader(buffer, lengthAt, openPriority);
     }
 
     /** Completes the open record, and returns its encoded size. */
@@ -126,6 +131,7 @@ public final class BatchBuilder {
         }
         Varint.put(buffer.position(openLengthAt), size);
         buffer.position(buffer.position() + size);
+        bounds.addPriority(openPriority);
         count++;
         return size;
     }
@@ -173,7 +179,7 @@ public final class BatchBuilder {
                 : compress(buffer, compression);
         RecordBatch batch =
                 RecordBatch.withHeader(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
-        createTimes.declareIn(batch);
+        bounds.declareIn(batch);
         clear();
         return batch;
     }
@@ -195,6 +201,6 @@ public final class BatchBuilder {
         buffer.position(RecordBatch.HEADER_BYTES);
         count = 0;
         hasTtl = false;
-        createTimes = new CreateTimes();
+        bounds = new BoundsCollector();
     }
 }

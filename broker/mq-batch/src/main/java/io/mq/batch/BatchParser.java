@@ -81,7 +81,7 @@ public final class BatchParser {
                         (int) numbers[PRODUCER_EPOCH],
                         (int) numbers[BASE_SEQUENCE],
                         (int) numbers[RECORDS_CRC])
-                .declaringNoTtl(numbers[LEADER_EPOCH] == TimeBound.NO_TTL);
+                .declaringNoTtl(numbers[LEADER_EPOCH] == BatchBounds.NO_TTL);
     }
 
     private void setNumericField(int field, long value) {

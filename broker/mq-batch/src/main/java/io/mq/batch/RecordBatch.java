@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
  * <tr><td>10</td><td>15 + 4</td><td>2 magic: 'M' 'Q' 'B' and the format version, 1</td></tr>
  * <tr><td>15</td><td>19 + 8</td><td>3 base_offset: the offset of the first record; stamped</td></tr>
  * <tr><td>24</td><td>21 + 8</td><td>4 append_time: milliseconds since 1970; stamped</td></tr>
- * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: the {@link TimeBound}; stamped. A producer may send
- * {@link TimeBound#NO_TTL} here</td></tr>
+ * <tr><td>33</td><td>2D + 4</td><td>5 leader_epoch: the {@link BatchBounds}; stamped. A producer may send
+ * {@link BatchBounds#NO_TTL} here</td></tr>
  * <tr><td>38</td><td>35 + 4</td><td>6 count: the number of offsets, at least 1</td></tr>
  * <tr><td>43</td><td>3D + 4</td><td>7 attributes: bits 0 to 2 are the codec, bit 3 marks an {@link EncryptedBatch}, bit 4
  * marks a {@linkplain SparseBatchBuilder sparse batch}, and the other bits are 0</td></tr>
@@ -96,10 +96,10 @@ public final class RecordBatch {
     public static RecordBatch of(List<Record> records) {
         int regionSize = 0;
         boolean hasTtl = false;
-        CreateTimes times = new CreateTimes();
+        BoundsCollector bounds = new BoundsCollector();
         for (Record record : records) {
             hasTtl |= record.hasTtl();
-            times.add(record.createTimeMillis().orElse(RecordCodec.NO_CREATE_TIME));
+            bounds.add(record);
             regionSize = Math.addExact(regionSize, BatchBuilder.sizeOf(record));
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.addExact(HEADER_BYTES, regionSize));
@@ -108,7 +108,7 @@ public final class RecordBatch {
             BatchBuilder.encode(record, RecordCodec.sizeOf(record), bytes);
         }
         RecordBatch batch = withHeader(bytes.array(), records.size(), Compression.NONE, regionSize);
-        times.declareIn(batch);
+        bounds.declareIn(batch);
         return batch.declaringNoTtl(!hasTtl);
     }
 
@@ -168,7 +168,8 @@ public final class RecordBatch {
                 .putInt(PRODUCER_EPOCH_AT, producerEpoch)
                 .putInt(BASE_SEQUENCE_AT, baseSequence)
                 .putInt(RECORDS_CRC_AT, recordsCrc);
-        return batch;
+        // Compressed records may have any priority, unless their validation finds otherwise.
+        return attributes == Compression.NONE.number() ? batch : batch.declaringPriorityMax(Priority.MAX);
     }
 
     /**
@@ -226,16 +227,29 @@ public final class RecordBatch {
      * Needs only the header.
      */
     public long latestTimeMillis() {
-        return timeBound().millis(appendTimeMillis());
+        return bounds().millis(appendTimeMillis());
     }
 
     /** Returns whether create times were declared. Valid only before {@link #stampAppendTime}. */
     public boolean declaresCreateTimes() {
-        return !timeBound().isAppendTime();
+        return !bounds().isAppendTime();
     }
 
-    private TimeBound timeBound() {
-        return TimeBound.decode(leaderEpoch());
+    /**
+     * Returns an upper bound of the records' priorities. Needs only the header. A batch that mq 0.4.0 or older stored
+     * reports the default, whatever its records have.
+     */
+    public int priorityMax() {
+        return bounds().priorityMax();
+    }
+
+    RecordBatch declaringPriorityMax(int priority) {
+        put(bounds().withPriorityMax(priority));
+        return this;
+    }
+
+    private BatchBounds bounds() {
+        return BatchBounds.decode(leaderEpoch());
     }
 
     /**
@@ -299,11 +313,11 @@ public final class RecordBatch {
      * delivered, so this returns false after {@link #stamp}.
      */
     public boolean declaresNoTtl() {
-        return timeBound().declaresNoTtl();
+        return bounds().declaresNoTtl();
     }
 
     RecordBatch declaringNoTtl(boolean isDeclared) {
-        put(timeBound().declaringNoTtl(isDeclared));
+        put(bounds().declaringNoTtl(isDeclared));
         return this;
     }
 
@@ -316,17 +330,17 @@ public final class RecordBatch {
      */
     public RecordBatch declareCreateTimes(long latestMillis, boolean isOnEveryRecord) {
         // The bound is relative, so a provisional append time carries the absolute time until the real one is known.
-        bytes.putLong(APPEND_TIME_AT, Math.max(0, latestMillis) - TimeBound.UNIT_MILLIS);
-        put(new TimeBound(1, isOnEveryRecord, declaresNoTtl()));
+        bytes.putLong(APPEND_TIME_AT, Math.max(0, latestMillis) - BatchBounds.UNIT_MILLIS);
+        put(new BatchBounds(1, isOnEveryRecord, declaresNoTtl(), priorityMax()));
         return this;
     }
 
-    /** Withdraws the declaration of create times, so that the header is the one that release 0.4 would store. */
-    public void omitCreateTimes() {
-        put(new TimeBound(0, false, declaresNoTtl()));
+    /** Withdraws the declared create times and priorities, so that the header is the one that release 0.4 would store. */
+    public void omitBounds() {
+        put(new BatchBounds(0, false, declaresNoTtl(), Priority.DEFAULT));
     }
 
-    private void put(TimeBound bound) {
+    private void put(BatchBounds bound) {
         bytes.putInt(LEADER_EPOCH_AT, bound.encode());
     }
 
@@ -347,7 +361,7 @@ public final class RecordBatch {
      * store the same value.
      */
     public void stampAppendTime(long appendTimeMillis) {
-        put(timeBound().rebased(appendTimeMillis(), appendTimeMillis));
+        put(bounds().rebased(appendTimeMillis(), appendTimeMillis));
         bytes.putLong(APPEND_TIME_AT, appendTimeMillis);
     }
 
@@ -361,7 +375,7 @@ public final class RecordBatch {
     /** Stamps a batch that was built from records of {@code original}, whose times it keeps. */
     void stampLike(RecordBatch original, long baseOffset) {
         bytes.putLong(APPEND_TIME_AT, original.appendTimeMillis());
-        put(original.timeBound());
+        put(original.bounds());
         stamp(baseOffset);
     }
 

@@ -338,19 +338,20 @@ public final class RecordCodec {
 
     /**
      * Like {@link #requireReadable}, but also rejects a record with more than {@link #HEADERS_MAX} headers besides
-     * those of a dead letter.
-     *
-     * @return the create time, or {@link #NO_CREATE_TIME}
+     * those of a dead letter. Adds its create time and its priority to {@code bounds}.
      */
-    static long requirePublishable(ByteBuffer in) {
+    static void requirePublishable(ByteBuffer in, BoundsCollector bounds) {
+        int priority = Priority.DEFAULT;
         int start = in.position();
         int headers = 0;
         long createTimeMillis = NO_CREATE_TIME;
         while (in.hasRemaining()) {
             int tag = Varint.get(in);
             if (isHeader(tag)) {
+                int lengthAt = in.position();
                 skipHeader(in, tag, true);
                 headers++;
+                priority = Priority.inHeader(in, lengthAt, priority);
             } else if (tag == CREATE_TIME) {
                 createTimeMillis = number(in, tag);
             } else if (tag == HEADER_LIST) {
@@ -366,7 +367,8 @@ public final class RecordCodec {
             throw new InvalidBatchException(
                     "it has %d headers, at most %d are allowed".formatted(headers, HEADERS_MAX));
         }
-        return Math.max(NO_CREATE_TIME, createTimeMillis);
+        bounds.addCreateTime(createTimeMillis);
+        bounds.addPriority(priority);
     }
 
     /**

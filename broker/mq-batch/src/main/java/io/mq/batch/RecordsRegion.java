@@ -23,10 +23,10 @@ final class RecordsRegion {
      * @return the records' create times
      * @throws InvalidBatchException if a check fails
      */
-    static CreateTimes requireValid(ByteBuffer region, int count, int recordBytesMax) {
+    static BoundsCollector requireValid(ByteBuffer region, int count, int recordBytesMax) {
         int end = region.limit();
         int found = 0;
-        CreateTimes times = new CreateTimes();
+        BoundsCollector bounds = new BoundsCollector();
         while (region.hasRemaining()) {
             requireTag(region);
             int length = Varint.get(region);
@@ -34,7 +34,7 @@ final class RecordsRegion {
                 throw new InvalidBatchException("records: record %d goes past the end of the records".formatted(found));
             }
             int start = region.position();
-            times.add(requireReadable(region.limit(start + length), found));
+            requireReadable(region.limit(start + length), found, bounds);
             if (length > recordBytesMax
                     && length - RecordCodec.exemptBytes(region.slice(start, length)) > recordBytesMax) {
                 throw new InvalidBatchException("records: record %d has %d bytes, at most %d are allowed"
@@ -44,13 +44,12 @@ final class RecordsRegion {
             found++;
         }
         requireCount(count, found);
-        return times;
+        return bounds;
     }
 
-    /** Returns the record's create time. */
-    private static long requireReadable(ByteBuffer record, int number) {
+    private static void requireReadable(ByteBuffer record, int number, BoundsCollector bounds) {
         try {
-            return RecordCodec.requirePublishable(record);
+            RecordCodec.requirePublishable(record, bounds);
         } catch (InvalidBatchException e) {
             throw new InvalidBatchException("records: record %d: %s".formatted(number, e.getMessage()));
         }

@@ -162,7 +162,7 @@ class RecordCodecTest {
 
     @Test
     void headerListIsRefusedInABatchInsteadOfBeingLost() {
-        assertThatThrownBy(() -> RecordCodec.requirePublishable(bytes(0x72, 0)))
+        assertThatThrownBy(() -> RecordCodec.requirePublishable(bytes(0x72, 0), new BoundsCollector()))
                 .hasMessageContaining("use headers and raw_headers");
     }
 

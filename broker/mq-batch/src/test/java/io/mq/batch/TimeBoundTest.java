@@ -19,7 +19,7 @@ class TimeBoundTest {
     void batchWithoutCreateTimesIsStoredAsByEarlierReleases() {
         RecordBatch batch = batch();
         batch.stampAppendTime(NOW);
-        assertThat(batch.leaderEpoch()).isEqualTo(TimeBound.NO_TTL);
+        assertThat(batch.leaderEpoch()).isEqualTo(BatchBounds.NO_TTL);
         assertThat(batch.latestTimeMillis()).isEqualTo(NOW);
 
         batch.stamp(5);
@@ -83,7 +83,7 @@ class TimeBoundTest {
     @Test
     void boundHoldsForCreateTimesThatDoNotFit() {
         for (long created :
-                List.of(0L, NOW + (TimeBound.NO_TTL >> 2) * 1000L, NOW + 99 * YEAR_MILLIS, Long.MAX_VALUE)) {
+                List.of(0L, NOW + (BatchBounds.NO_TTL >> 2) * 1000L, NOW + 99 * YEAR_MILLIS, Long.MAX_VALUE)) {
             RecordBatch batch = batch().declaringNoTtl(false).declareCreateTimes(created, true);
             batch.stampAppendTime(NOW);
             batch.stampAppendTime(NOW + 1);

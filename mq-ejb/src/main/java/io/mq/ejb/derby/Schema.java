@@ -23,7 +23,7 @@ import java.sql.Statement;
 final class Schema {
 
     /** The newest schema version. */
-    static final int VERSION = 17;
+    static final int VERSION = 18;
 
     /** The schema version that widens the columns for access entries and topic names. */
     static final int WIDE_COLUMNS = 12;

@@ -1,5 +1,6 @@
 package io.mq.core.backlog;
 
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.CopyMessagesCommand.Purpose;
 import io.mq.core.command.queue.CopyMessagesCommand.Source;
@@ -29,13 +30,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * The delivery state of one queue group in one partition. The backlog covers the messages that the group has read from
- * the log, which are those below offset {@link #next}. It keeps a {@link Slot} for each unsettled or dead message, and
+ * the log, which are those below offset {@link #next}, and the urgent ones that it has admitted early. It keeps a {@link Slot} for each unsettled or dead message, and
  * nothing for a completed message.
  *
  * <p>Only the state machine's thread changes a backlog. Any thread may read it.
@@ -43,12 +45,12 @@ import java.util.stream.Stream;
 public final class Backlog {
     /**
      * The page number of the head page. A checkpoint stores a backlog as numbered pages. The head page holds the
-     * queue-wide state, and the other pages hold the per-message state (the slots).
+     * queue-wide state, the pages after it hold the slots, and those before it hold the {@link EarlyOffsets}.
      */
     static final long HEAD = -1;
 
     /** The heap size of an empty backlog, including its entries in the shard's maps and its serialized head page. */
-    static final int EMPTY_HEAP_BYTES = 1500;
+    static final int EMPTY_HEAP_BYTES = 1700;
 
     /**
      * The fixed heap overhead of the hash maps in a non-empty backlog. There are up to five maps: two in
@@ -66,6 +68,9 @@ public final class Backlog {
     private final CircuitBreaker circuitBreaker = new CircuitBreaker();
     private final History history = new History();
     private final Transitions transitions;
+    private final EarlyOffsets early = new EarlyOffsets();
+
+    /** The first offset that the queue has not read. */
     private long next;
 
     /**
@@ -87,9 +92,38 @@ public final class Backlog {
      * @param heldMax the limit on unsettled messages for the consumer that receives the first ready message; see
      *     {@link Granted#heldMax}
      * @param isDue whether a lease, delay or TTL may have expired, or a redrive may be ready for its next messages
+     * @param early the part of the counts that was admitted early
      */
     public record BacklogSummary(
-            long next, int ready, int leased, int blocked, int open, int allowance, int heldMax, boolean isDue) {
+            long next,
+            int ready,
+            int leased,
+            int blocked,
+            int open,
+            int allowance,
+            int heldMax,
+            boolean isDue,
+            Early early) {
+        public record Early(int ready, int blocked, int open) {
+            static final Early NONE = new Early(0, 0, 0);
+        }
+
+        /** Leaves out the messages that were admitted early, which must not keep the queue from reading older ones. */
+        public BacklogSummary withoutEarly() {
+            return early.open == 0
+                    ? this
+                    : new BacklogSummary(
+                            next,
+                            ready - early.ready,
+                            leased,
+                            blocked - early.blocked,
+                            open - early.open,
+                            allowance,
+                            heldMax,
+                            isDue,
+                            Early.NONE);
+        }
+
         public boolean isCircuitOpen() {
             return allowance < Integer.MAX_VALUE;
         }
@@ -137,25 +171,61 @@ public final class Backlog {
         boolean isReread =
                 admission.from() < next && UnreadableRanges.tryRemove(slots, admission.from(), admission.to());
         long position = isReread ? admission.from() : next;
+        slots.setEarlyFrom(Math.max(next, admission.to()));
         for (Arrival arrival : admission.arrivals()) {
             if (arrival.end() <= position) {
                 continue;
             }
-            history.add(position, arrival.offset(), DeliveryState.FILTERED);
+            passOver(position, arrival.offset(), DeliveryState.FILTERED);
             if (arrival.isUnreadable()) {
                 // Another command may have added the start of the range.
                 long from = Math.max(position, arrival.offset());
-                UnreadableRanges.add(slots, Arrival.unreadable(from, arrival.end(), arrival.appendedAt()), now);
-            } else {
-                Slot slot = new Slot(arrival.offset(), arrival.key(), arrival.appendedAt(), arrival.bytes());
-                // Selectors have passed a reread offset, and look again only at messages that were parked.
-                slot.status = isReread ? Status.PARKED : Status.BLOCKED;
-                order.add(slot, attributesOf(arrival));
+                early.forEachGap(
+                        from,
+                        arrival.end(),
+                        (start, end) ->
+                                UnreadableRanges.add(slots, Arrival.unreadable(start, end, arrival.appendedAt()), now));
+            } else if (!early.contains(arrival.offset())) {
+                add(arrival, !isReread);
             }
             position = arrival.end();
         }
-        history.add(position, admission.to(), DeliveryState.FILTERED);
-        next = Math.max(next, Math.max(position, admission.to()));
+        passOver(position, admission.to(), DeliveryState.FILTERED);
+        moveTo(Math.max(next, Math.max(position, admission.to())));
+    }
+
+    public synchronized boolean admitEarly(AdmitEarlyCommand command) {
+        if (command.from() > next || !command.predecessors().stream().allMatch(this::hasRead)) {
+            return false;
+        }
+        for (Arrival arrival : command.arrivals()) {
+            if (!hasRead(arrival.offset())) {
+                early.add(arrival.offset());
+                add(arrival, false);
+            }
+        }
+        moveTo(next);
+        return true;
+    }
+
+    private void add(Arrival arrival, boolean isInOrder) {
+        Slot slot = new Slot(arrival.offset(), arrival.key(), arrival.appendedAt(), arrival.bytes());
+        // Selectors examine messages in offset order, and out of order only those that were parked.
+        slot.status = isInOrder ? Status.BLOCKED : Status.PARKED;
+        order.add(slot, attributesOf(arrival));
+    }
+
+    /** Records the final state of the messages in a range that never enter the backlog. */
+    private void passOver(long fromInclusive, long toExclusive, DeliveryState why) {
+        if (fromInclusive < toExclusive) {
+            early.forEachGap(fromInclusive, toExclusive, (start, end) -> history.add(start, end, why));
+        }
+    }
+
+    private void moveTo(long offset) {
+        next = early.nextAbsent(offset);
+        early.removeBelow(next);
+        slots.setEarlyFrom(next);
     }
 
     private static MessageAttributes attributesOf(Arrival arrival) {
@@ -165,8 +235,8 @@ public final class Backlog {
     }
 
     void advanceTo(long offset, DeliveryState why) {
-        history.add(next, offset, why);
-        next = Math.max(next, offset);
+        passOver(next, offset, why);
+        moveTo(Math.max(next, offset));
     }
 
     public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
@@ -259,7 +329,8 @@ public final class Backlog {
         history.forgetFrom(offset);
         seeks++;
         circuitBreaker.reset();
-        next = offset;
+        early.removeBelow(Long.MAX_VALUE);
+        moveTo(offset);
     }
 
     public BacklogPurge purge() {
@@ -401,7 +472,31 @@ public final class Backlog {
         return next;
     }
 
-    /** Returns the oldest message below {@link #next} that is neither done nor dead. */
+    /** Returns whether the message at an offset is in the backlog, or has left it. */
+    public synchronized boolean hasRead(long offset) {
+        return offset < next || early.contains(offset);
+    }
+
+    /** Returns the number of messages that the queue has read or passed. */
+    public synchronized long countRead() {
+        return next + early.size();
+    }
+
+    synchronized long countUnreadBelow(long offset) {
+        return offset <= next ? 0 : offset - next - early.countBelow(offset);
+    }
+
+    /** Returns the offset before which all messages are done or dead. */
+    public synchronized long firstUnsettled() {
+        return Math.min(next, oldest().map(Item::offset).orElse(next));
+    }
+
+    /** Visits the messages that were admitted early and are neither parked nor dead. */
+    public synchronized void forEachEarly(LongConsumer visitor) {
+        slots.from(next).filter(slot -> !slot.status.isParkedOrDead()).forEach(slot -> visitor.accept(slot.offset));
+    }
+
+    /** Returns the oldest message in the backlog that is neither done nor dead. */
     public synchronized Optional<Item> oldest() {
         return UNSETTLED.stream()
                 .map(slots::first)
@@ -413,8 +508,10 @@ public final class Backlog {
     public synchronized BacklogSummary summary(long now, RetryPolicy retries) {
         Slot first = slots.first(Status.READY);
         int open = 0;
+        int openEarly = 0;
         for (Status status : UNSETTLED) {
             open += slots.count(status);
+            openEarly += slots.countEarly(status);
         }
         return new BacklogSummary(
                 next,
@@ -424,10 +521,11 @@ public final class Backlog {
                 open,
                 circuitBreaker.allowance(retries, now),
                 first == null ? Integer.MAX_VALUE : first.heldMax(retries),
-                slots.mayBeDue(now) || job.allowance(now) > 0);
+                slots.mayBeDue(now) || job.allowance(now) > 0,
+                new BacklogSummary.Early(slots.countEarly(Status.READY), slots.countEarly(Status.BLOCKED), openEarly));
     }
 
-    synchronized int seeks() {
+    public synchronized int seeks() {
         return seeks;
     }
 
@@ -503,7 +601,7 @@ public final class Backlog {
 
     /**
      * Returns the final state of a message that has left the queue, or empty if the history no longer covers it. The
-     * offset must be below {@link #next} and have no slot.
+     * offset must have been {@linkplain #hasRead read} and have no slot.
      */
     public synchronized Optional<DeliveryState> finalStateOf(long offset) {
         return history.finalStateOf(offset);
@@ -542,7 +640,11 @@ public final class Backlog {
     public synchronized Footprint footprint() {
         int fixedBytes = EMPTY_HEAP_BYTES + (slots.isEmpty() ? 0 : MAPS_HEAP_BYTES);
         return slots.footprint()
-                .plus(Footprint.of(fixedBytes + order.heapBytes() + history.heapBytes() + circuitBreaker.heapBytes()));
+                .plus(Footprint.of(fixedBytes
+                        + order.heapBytes()
+                        + early.heapBytes()
+                        + history.heapBytes()
+                        + circuitBreaker.heapBytes()));
     }
 
     /** Runs several reads under the backlog's lock, so that they see a consistent state. */
@@ -555,6 +657,7 @@ public final class Backlog {
     /** Returns the pages that may have changed since the last call, by page number. A deleted page maps to empty. */
     public synchronized Map<Long, Optional<ByteBuffer>> takeChanges() {
         Map<Long, Optional<ByteBuffer>> pages = slots.takeChanges();
+        early.takeChanges(pages);
         pages.put(HEAD, Optional.of(Packer.pack(out -> {
             out.add(next);
             history.pack(out);
@@ -566,19 +669,25 @@ public final class Backlog {
 
     /** Returns the numbers of all pages that a checkpoint may contain for this backlog. */
     public synchronized List<Long> pageNumbers() {
-        return Stream.concat(Stream.of(HEAD), slots.pageNumbers()).toList();
+        return Stream.concat(Stream.of(HEAD), Stream.concat(slots.pageNumbers(), early.pageNumbers()))
+                .toList();
     }
 
     public static Backlog load(QueueId id, Map<Long, ByteBuffer> pages) {
         Slots slots = new Slots();
         pages.forEach((number, page) -> {
-            if (number != HEAD) {
+            if (number > HEAD) {
                 slots.load(page);
             }
         });
         Backlog backlog = new Backlog(id, slots);
         Unpacker head = new Unpacker(pages.get(HEAD).duplicate());
-        backlog.next = head.nextLong();
+        backlog.moveTo(head.nextLong());
+        pages.forEach((number, page) -> {
+            if (number < HEAD) {
+                backlog.early.load(number, page);
+            }
+        });
         backlog.history.load(head);
         backlog.circuitBreaker.load(head);
         backlog.job.load(head);

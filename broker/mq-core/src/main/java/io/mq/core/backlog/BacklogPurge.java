@@ -23,7 +23,8 @@ public final class BacklogPurge {
     }
 
     public Loss lossBySkip(long before) {
-        return backlog.withLock(() -> Loss.of(skipped(before), before).plus(Loss.ofUnread(backlog.next(), before)));
+        return backlog.withLock(
+                () -> Loss.of(skipped(before), before).plus(Loss.ofUnread(0, backlog.countUnreadBelow(before))));
     }
 
     /** Skips the unsettled messages before an offset, and returns their number. */
@@ -39,7 +40,7 @@ public final class BacklogPurge {
     /** @param log the queue's own partition, or its dead-letter partition */
     public Loss lossByTrim(PartitionId log, long before) {
         return backlog.withLock(() -> log.equals(backlog.id().partition())
-                ? Loss.of(trimmed(before), before).plus(Loss.ofUnread(backlog.next(), before))
+                ? Loss.of(trimmed(before), before).plus(Loss.ofUnread(0, backlog.countUnreadBelow(before)))
                 : Loss.of(
                         slots.from(Status.DEAD_LETTERED, 0)
                                 .filter(slot -> backlog.isDroppedByTruncation(slot, log, before)),

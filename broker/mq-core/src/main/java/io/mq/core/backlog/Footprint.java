@@ -47,6 +47,9 @@ public record Footprint(long used, long peak, long reasons, long checkpoint) {
             // the heap than in serialized form.
             return of(Backlog.EMPTY_HEAP_BYTES + 6L * page.remaining());
         }
+        if (number < Backlog.HEAD) {
+            return of(EarlyOffsets.PAGE_HEAP_BYTES);
+        }
         Slots slots = new Slots();
         slots.load(page);
         return slots.footprint();

@@ -4,8 +4,10 @@ import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.message.Place;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -38,7 +40,7 @@ public final class Lookahead {
         this.revivals = order.revived().end();
         this.seeks = backlog.seeks();
         for (Arrival each : admission.arrivals()) {
-            if (each.offset() >= next && each.offset() < end && !each.isUnreadable()) {
+            if (!backlog.hasRead(each.offset()) && each.offset() < end && !each.isUnreadable()) {
                 arrivals.put(each.offset(), new Slot(each.offset(), each.key(), each.appendedAt(), each.bytes()));
             }
         }
@@ -73,7 +75,7 @@ public final class Lookahead {
     /** Returns up to {@code max} messages that are neither parked nor dead and whose header digest passes the test. */
     public List<Entry> entries(long fromOffset, IntPredicate byDigest, int max) {
         return backlog.withLock(() -> Stream.concat(
-                        slots.from(fromOffset).filter(slot -> slot.offset < next),
+                        slots.from(fromOffset).takeWhile(slot -> slot.offset < next),
                         arrivals.tailMap(fromOffset).values().stream())
                 .filter(slot -> !slot.status.isParkedOrDead() && byDigest.test(slot.headerDigest))
                 .limit(max)
@@ -93,7 +95,7 @@ public final class Lookahead {
     /** Caches a digest of the message's headers on this node, so that later consumers need not read the record. */
     public void remember(long offset, int headerDigest) {
         synchronized (backlog) {
-            Slot slot = offset < next ? slots.find(offset) : arrivals.get(offset);
+            Slot slot = backlog.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
             // After a revival or a seek, the caller may have read another version of an edited message.
             if (slot != null && order.revived().end() == revivals && backlog.seeks() == seeks) {
                 slot.headerDigest = headerDigest;
@@ -111,10 +113,15 @@ public final class Lookahead {
         }
     }
 
+    /** Returns the lowest rank of a ready match in the backlog. */
+    public OptionalInt firstRank(RankedOffsets matches) {
+        return backlog.withLock(() -> new MessageChooser(backlog, slots, order, Map.of()).firstRank(matches));
+    }
+
     /** Runs a task that chooses messages, under the backlog's lock. The task must not read the disk. */
     public void choose(Consumer<MessageChooser> task) {
         synchronized (backlog) {
-            task.accept(new MessageChooser(slots, order, backlog.next(), arrivals.tailMap(backlog.next())));
+            task.accept(new MessageChooser(backlog, slots, order, arrivals.tailMap(backlog.next())));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -20,6 +21,7 @@ import java.util.stream.LongStream;
  * only within {@link Lookahead#choose}.
  */
 public final class MessageChooser {
+    private final Backlog backlog;
     private final Slots slots;
     private final KeyOrder order;
     private final long next;
@@ -35,14 +37,27 @@ public final class MessageChooser {
     public enum Stop {
         NO_MATCH,
         FULL,
+        /** A more urgent message may be about to become available. */
+        OUTRANKED,
         /** The next message may have crashed its last consumer, and the member holds too many others. */
         SUSPECT,
         /** Like {@link #SUSPECT}, and the message has only one attempt left. */
         LAST_ATTEMPT
     }
 
-    /** @param keys the offset of the first chosen message, by key digest */
-    public record Result(List<Choice> choices, Map<Long, Long> keys, Stop stop) {}
+    /**
+     * @param keys the offset of the first chosen message, by key digest
+     * @param firstRank the rank of the first message that the member could take, even if it was not chosen
+     */
+    public record Result(List<Choice> choices, Map<Long, Long> keys, Stop stop, OptionalInt firstRank) {}
+
+    /**
+     * The ranks that a member may take.
+     *
+     * @param first the limit for the first message
+     * @param further the limit for further messages, unless they have the rank of the first one
+     */
+    public record RankLimits(int first, int further) {}
 
     /** A key digest, with the offset and the failed attempts of its ready message. */
     public record ReadyKey(long key, long offset, int attempts) {}
@@ -56,11 +71,12 @@ public final class MessageChooser {
      */
     public record KeyAffinity(Predicate<ReadyKey> mayStart, Predicate<ReadyKey> isNew, int newKeysMax) {}
 
-    /** @param arrivals temporary slots for the messages from offset {@code next} on, in offset order */
-    MessageChooser(Slots slots, KeyOrder order, long next, Map<Long, Slot> arrivals) {
+    /** @param arrivals temporary slots for the messages that the queue is about to read, in offset order */
+    MessageChooser(Backlog backlog, Slots slots, KeyOrder order, Map<Long, Slot> arrivals) {
         this.slots = slots;
         this.order = order;
-        this.next = next;
+        this.backlog = backlog;
+        this.next = backlog.next();
         this.arrivals = arrivals;
         Map<Long, Slot> lastByKey = new HashMap<>();
         for (Slot slot : arrivals.values()) {
@@ -78,6 +94,12 @@ public final class MessageChooser {
 
     public boolean hasKeys() {
         return hasKeys;
+    }
+
+    /** Returns the lowest rank of a ready match. */
+    OptionalInt firstRank(RankedOffsets matches) {
+        long position = nextReady(matches, 0, any -> true);
+        return position == RankedOffsets.NONE ? OptionalInt.empty() : OptionalInt.of(RankedOffsets.rankOf(position));
     }
 
     /** Counts the new keys among the first {@code messagesMax} ready matches that belong to no member. */
@@ -100,7 +122,8 @@ public final class MessageChooser {
             RetryPolicy retries,
             RankedOffsets matches,
             KeyAffinity affinity,
-            boolean continuesHeldKeys) {
+            boolean continuesHeldKeys,
+            RankLimits ranks) {
         LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
         List<Choice> choices = new ArrayList<>();
         Map<Long, Long> keys = new LinkedHashMap<>();
@@ -110,17 +133,24 @@ public final class MessageChooser {
             lastHeldBy(demand.lease().memberId()).forEach(held -> addSuccessor(held, matches, successors));
         }
         int newKeys = 0;
+        OptionalInt firstRank = OptionalInt.empty();
         long ready = nextReady(matches, 0, affinity.mayStart);
         while (ready != RankedOffsets.NONE || !successors.isEmpty()) {
             long position = successors.isEmpty() ? ready : Math.min(ready, successors.firstKey());
+            int rank = RankedOffsets.rankOf(position);
+            firstRank = choices.isEmpty() ? OptionalInt.of(rank) : firstRank;
+            if (rank > ranks.first || rank > Math.max(ranks.further, firstRank.getAsInt())) {
+                return new Result(choices, keys, Stop.OUTRANKED, firstRank);
+            }
             Slot slot = find(RankedOffsets.offsetOf(position));
             boolean startsNewKey = position == ready && slot.key != Slot.NO_KEY && affinity.isNew.test(readyKey(slot));
             if (startsNewKey && ++newKeys > affinity.newKeysMax) {
-                return new Result(choices, keys, Stop.FULL);
+                return new Result(choices, keys, Stop.FULL, firstRank);
             }
             if (!limits.tryAdd(slot)) {
                 Stop isolation = slot.isAtLastRetry(retries) ? Stop.LAST_ATTEMPT : Stop.SUSPECT;
-                return new Result(choices, keys, choices.isEmpty() && demand.isNewBatch() ? isolation : Stop.FULL);
+                return new Result(
+                        choices, keys, choices.isEmpty() && demand.isNewBatch() ? isolation : Stop.FULL, firstRank);
             }
             taken.add(slot);
             choices.add(
@@ -133,7 +163,7 @@ public final class MessageChooser {
                 addSuccessor(slot, matches, successors);
             }
         }
-        return new Result(choices, keys, choices.size() < demand.messagesMax() ? Stop.NO_MATCH : Stop.FULL);
+        return new Result(choices, keys, choices.size() < demand.messagesMax() ? Stop.NO_MATCH : Stop.FULL, firstRank);
     }
 
     private static ReadyKey readyKey(Slot slot) {
@@ -141,7 +171,7 @@ public final class MessageChooser {
     }
 
     private Slot find(long offset) {
-        return offset < next ? slots.find(offset) : arrivals.get(offset);
+        return backlog.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
     }
 
     /** Advances through the matches and the ready messages alternately, so that it skips long runs of either. */
@@ -155,11 +185,11 @@ public final class MessageChooser {
                 if (!taken.contains(slot) && (slot.key == Slot.NO_KEY || mayStartKey.test(readyKey(slot)))) {
                     return position;
                 }
-            } else if (offset < next && slot == null) {
+            } else if (slot == null && backlog.hasRead(offset)) {
                 matches.removeAt(position);
             } else if (offset < next) {
                 Slot ready = slots.next(Status.READY, offset);
-                step = (ready == null ? next : ready.offset) - offset;
+                step = (ready == null ? next : Math.min(next, ready.offset)) - offset;
             }
             position = matches.ceiling(position + step);
         }
@@ -176,8 +206,9 @@ public final class MessageChooser {
 
     /** Returns the next message with the same key if it is blocked, and otherwise null. */
     private Slot successorOf(Slot slot) {
-        Slot successor =
-                slot.nextOfKey == null && slot.offset < next ? firstArrivalByKey.get(slot.key) : slot.nextOfKey;
+        Slot successor = slot.nextOfKey == null && backlog.hasRead(slot.offset)
+                ? firstArrivalByKey.get(slot.key)
+                : slot.nextOfKey;
         return successor != null && successor.status == Status.BLOCKED ? successor : null;
     }
 

@@ -85,6 +85,10 @@ public final class RankedOffsets {
         return NONE;
     }
 
+    static int rankOf(long position) {
+        return (int) (position >>> OFFSET_BITS);
+    }
+
     static long offsetOf(long position) {
         return position & ((1L << OFFSET_BITS) - 1);
     }

@@ -5,6 +5,7 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,12 @@ final class Slots {
     private final NavigableMap<Long, Page> pages = new TreeMap<>();
     private final Set<Long> changed = new TreeSet<>();
     private final int[] counts = new int[STATUSES];
+
+    /** The part of {@link #counts} that is at or after {@link #earlyFrom}. */
+    private final int[] earlyCounts = new int[STATUSES];
+
+    /** The offset from which slots have been admitted early. */
+    private long earlyFrom;
 
     /** For each status, a lower bound on the offsets of the slots with that status. */
     private final long[] floors = new long[STATUSES];
@@ -173,6 +180,9 @@ final class Slots {
     private void count(Page page, Slot slot, int sign) {
         page.counts[slot.status.ordinal()] += sign;
         counts[slot.status.ordinal()] += sign;
+        if (slot.offset >= earlyFrom) {
+            earlyCounts[slot.status.ordinal()] += sign;
+        }
         if (slot.key != Slot.NO_KEY && slot.status.isDead()) {
             deadWithKey += sign;
         }
@@ -287,6 +297,20 @@ final class Slots {
 
     boolean isEmpty() {
         return size == 0;
+    }
+
+    int countEarly(Status status) {
+        return earlyCounts[status.ordinal()];
+    }
+
+    /** Sets the offset from which slots count as early. It may move back only across offsets without slots. */
+    void setEarlyFrom(long offset) {
+        if (offset > earlyFrom && Arrays.stream(earlyCounts).anyMatch(count -> count > 0)) {
+            from(earlyFrom)
+                    .takeWhile(slot -> slot.offset < offset)
+                    .forEach(slot -> earlyCounts[slot.status.ordinal()]--);
+        }
+        earlyFrom = offset;
     }
 
     long countMessages(Status status) {

@@ -25,6 +25,7 @@ import io.mq.core.broker.metrics.CountingListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.BatchPublisher;
+import io.mq.core.broker.publish.Deduplicator;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.repair.CorruptionReports;
@@ -398,9 +399,12 @@ final class BrokerAssembly {
                 objectStore.isPresent(),
                 platform.clock());
         StateMemory queueMemory = new StateMemory(shards.state(), memory.account(Share.QUEUE_STATE));
+        Deduplicator deduplicator = new Deduplicator(
+                shards, memory.account(Share.METADATA), memory.account(Share.JOURNAL), clock.earliest());
         Appender appender = new Appender(
                 shards,
                 queueMemory,
+                deduplicator,
                 encryptor,
                 membership.isPresent() ? Durability.REPLICATED : Durability.FSYNCED,
                 diskSpace,
@@ -501,6 +505,7 @@ final class BrokerAssembly {
                 delivery::execute,
                 platform);
         connections.startOn(threads.maintenance());
+        deduplicator.startOn(threads.maintenance());
         shards.tasks().repeat(threads.maintenance(), "update of the reserve file", Duration.ofMillis(250), () -> {
             for (Shard shard : shards.all()) {
                 if (diskSpace.isFull()) {

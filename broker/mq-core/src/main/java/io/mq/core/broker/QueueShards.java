@@ -178,4 +178,9 @@ final class QueueShards implements QueueHost {
     public Optional<BrokerException> refusalOfStreams(String group) {
         return admission.refusalAsCoordinator(group);
     }
+
+    @Override
+    public Optional<Long> coordinatorSinceNanos(String group) {
+        return admission.coordinatorSinceNanos(group);
+    }
 }

@@ -41,6 +41,11 @@ public final class Router {
         if (operation instanceof Operation.Messages) {
             return catalog.isLeading() || acceptsPublishesAsFollower() ? Leadership.ALONE : catalog;
         }
+        if (operation instanceof Operation.Receive receive) {
+            return shards.state().settings(receive.group()).limits().throttles()
+                    ? coordinator(receive.group())
+                    : route(Operation.MESSAGES);
+        }
         if (operation instanceof Operation.Group group) {
             return coordinator(group.coordinatorKey());
         }

@@ -37,6 +37,9 @@ public sealed interface Operation {
      */
     record Subscription(String group, String coordinatorKey) implements Operation {}
 
+    /** Leases messages of a queue group in one call. */
+    record Receive(String group) implements Operation {}
+
     /** Streams messages from one shard. The shard number comes from the client and may be invalid. */
     record ShardRead(int shard) implements Operation {}
 }

@@ -1,15 +1,23 @@
 package io.mq.core.command;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
  * A batch in a command, with the log to which it goes.
  *
  * @param dueAt when the messages are due, if the command schedules them
+ * @param id if present, a repeat of this id is not added
  */
-public record CarriedBatch(Content content, PartitionId log, RecordBatch batch, OptionalLong dueAt) {
+public record CarriedBatch(
+        Content content,
+        PartitionId log,
+        RecordBatch batch,
+        OptionalLong dueAt,
+        Optional<DeduplicationId.Windowed> id) {
 
     /** What the batch's records are. */
     public enum Content {
@@ -24,6 +32,6 @@ public record CarriedBatch(Content content, PartitionId log, RecordBatch batch, 
     }
 
     public CarriedBatch(Content content, PartitionId log, RecordBatch batch) {
-        this(content, log, batch, OptionalLong.empty());
+        this(content, log, batch, OptionalLong.empty(), Optional.empty());
     }
 }

@@ -98,7 +98,13 @@ public enum CommandType {
     SET_KAFKA_OFFSETS(123, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
 
     ALLOW_COMPACTION(125, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    ADVANCE_HORIZON(126, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
+    ADVANCE_HORIZON(126, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    CONFIGURE_LIMITED_GROUP(63, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    ADMIT_EARLY(64, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    APPEND_ONCE(65, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    EXPIRE_DEDUPLICATION_IDS(66, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    TRANSACT_WITH_IDS(67, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+    PREPARE_WITH_IDS(68, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

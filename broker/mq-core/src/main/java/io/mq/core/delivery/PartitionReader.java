@@ -12,6 +12,7 @@ import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentNotCachedException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
@@ -168,6 +169,10 @@ final class PartitionReader implements SubscriberAssignment {
 
     boolean isDownloading() {
         return isDownloading;
+    }
+
+    boolean isGroupPaused(InstantSource clock) {
+        return state.settings(group).limits().activePause(clock).isPresent();
     }
 
     /** Suspends this reader after a cache miss, and runs {@code onResumed} when it should read again. */

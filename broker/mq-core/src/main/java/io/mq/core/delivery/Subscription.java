@@ -87,6 +87,9 @@ public final class Subscription {
 
     private boolean hasEnded;
 
+    /** Whether a run has held messages back because the group is paused. */
+    private volatile boolean isPaused;
+
     private volatile Runnable permissionCheck = () -> {};
 
     /**
@@ -112,6 +115,14 @@ public final class Subscription {
     /** Signals that the subscriber can accept messages again. */
     public void resume() {
         signal();
+    }
+
+    /** Looks whether the group's pause has ended. */
+    void reviewPause() {
+        if (isPaused) {
+            isPaused = false;
+            signal();
+        }
     }
 
     /** Ends the subscription without notifying the subscriber, which has disconnected. */
@@ -220,7 +231,8 @@ public final class Subscription {
         if (since == READY) {
             return 0;
         }
-        boolean hasMessages = readers.values().stream().anyMatch(reader -> !reader.isAtEnd());
+        boolean hasMessages = readers.values().stream()
+                .anyMatch(reader -> !reader.isAtEnd() && !reader.isGroupPaused(context.clock()));
         if (!hasMessages || subscriber.isWaitingForMemory()) {
             blockedSinceNanos.compareAndSet(since, now);
             return 0;
@@ -369,6 +381,10 @@ public final class Subscription {
                 if (reader.isDownloading() || reader.reachedEnd(context.waiters())) {
                     atEnd++;
                     continue;
+                }
+                if (reader.isGroupPaused(context.clock())) {
+                    isPaused = true;
+                    break;
                 }
                 permissionCheck.run();
                 OptionalInt some = sending.from(reader);

@@ -338,6 +338,11 @@ public final class Subscriptions {
         groups.requireCurrent(group, partition, generation);
     }
 
+    /** Continues the subscriptions of groups that are no longer paused. Must be called periodically. */
+    public void reviewPauses() {
+        live.keySet().forEach(Subscription::reviewPause);
+    }
+
     /** Ends group members that have accepted no messages for the stall timeout. Must be called periodically. */
     public void endStalled() {
         live.forEach((subscription, reader) -> {

@@ -1,27 +1,15 @@
 package io.mq.core.filter;
 
-import io.mq.batch.Record;
 import io.mq.core.filter.Values.Text;
 
 /** Reads the header fields and typed properties of Jakarta Messaging from a message's text headers. */
 public final class JmsFields {
     public static final String CORRELATION_ID = "JMSCorrelationID";
-    public static final int PRIORITY_MAX = 9;
-    public static final int PRIORITY_DEFAULT = 4;
-
-    private static final String PRIORITY = "mq.priority";
 
     /** Lists the headers that are not strings, as in {@code count=int,urgent=boolean}. */
     private static final String TYPES = "mq.types";
 
     private JmsFields() {}
-
-    /** Returns the message's priority, or the default if its header is missing or not a single digit. */
-    public static int priority(Record record) {
-        String text = record.lastHeaderValue(PRIORITY);
-        int digit = text != null && text.length() == 1 ? text.charAt(0) - '0' : -1;
-        return digit >= 0 && digit <= PRIORITY_MAX ? digit : PRIORITY_DEFAULT;
-    }
 
     static Text messageId(Candidate message) {
         String id = message.header("JMSMessageID");

@@ -1,5 +1,6 @@
 package io.mq.core.filter;
 
+import io.mq.batch.Priority;
 import io.mq.core.filter.Values.Text;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -71,7 +72,7 @@ record Term(ValueType type, int place, Expression value, String name) {
             case "JMSXGroupID" -> new Term(ValueType.ANY, place, message -> Text.orNull(message.key()));
             case "JMSXDeliveryCount" -> new Term(ValueType.NUMBER, place, Candidate::attempt);
             case "JMSTimestamp" -> new Term(ValueType.NUMBER, place, JmsFields::timestamp);
-            case "JMSPriority" -> new Term(ValueType.NUMBER, place, message -> JmsFields.priority(message.record()));
+            case "JMSPriority" -> new Term(ValueType.NUMBER, place, message -> Priority.of(message.record()));
             case "JMSDeliveryMode" -> new Term(ValueType.TEXT, place, JmsFields::deliveryMode);
             case "JMSMessageID" -> new Term(ValueType.ANY, place, JmsFields::messageId);
             case "JMSType", JmsFields.CORRELATION_ID ->

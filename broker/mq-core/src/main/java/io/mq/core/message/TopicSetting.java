@@ -116,6 +116,16 @@ public final class TopicSetting<T> {
     public static final TopicSetting<KafkaTopicConfig> KAFKA_CONFIG =
             declare(14, 9, "kafkaConfig", KAFKA, Optional.empty(), KafkaTopicConfig::checked);
 
+    /** How long a deduplication id is remembered. */
+    public static final TopicSetting<Duration> DEDUPLICATION_WINDOW = declare(
+            15,
+            9,
+            "deduplicationWindow",
+            DURATION,
+            Optional.of(Duration.ofMinutes(5)),
+            span -> Bounds.require(
+                    "config.deduplication_window", span, Duration.ofSeconds(1), Duration.ofDays(7), "1s to 7 days"));
+
     private final int tag;
     private final int level;
     private final String name;

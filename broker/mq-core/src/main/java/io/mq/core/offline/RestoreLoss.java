@@ -9,12 +9,14 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
+import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
@@ -27,6 +29,7 @@ import io.mq.core.storage.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +74,12 @@ final class RestoreLoss {
      * @param end exclusive, or {@link Long#MAX_VALUE} if it is unknown
      */
     private record Gap(String log, long start, long end) {
+        boolean contains(Place place) {
+            return start <= place.offset()
+                    && place.offset() < end
+                    && log.endsWith(
+                            "-" + place.log().topicId() + "/" + place.log().name());
+        }
 
         @Override
         public String toString() {
@@ -151,7 +160,9 @@ final class RestoreLoss {
         all.removeIf(gap -> !image.rows(Logs.LOGS).containsKey(gap.partition()));
         Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
         LogGap.replaceAll(numbers, all);
-        return image.with(FeatureLevel.NUMBERS, numbers);
+        Map<DeduplicationIds.Key, ByteBuffer> ids = new HashMap<>(image.rows(DeduplicationIds.PAGES));
+        DeduplicationIds.forgetLost(ids, place -> gaps.stream().anyMatch(gap -> gap.contains(place)));
+        return image.with(FeatureLevel.NUMBERS, numbers).with(DeduplicationIds.PAGES, ids);
     }
 
     /**

@@ -79,12 +79,13 @@ final class Browser {
             long next = backlog.next();
             try {
                 for (Item item : items(backlog, request.state(), from, left + 1)) {
+                    if (isWaiting && item.offset() >= next) {
+                        break;
+                    }
                     if (!tryMoveTo(item.offset())) {
                         return false;
                     }
                     examine(backlog, item);
-                    // The queue may have read further messages in the meantime.
-                    next = Math.max(next, item.end());
                 }
                 return !isWaiting || tryAddUnread(backlog, Math.max(from, next));
             } catch (SegmentNotCachedException miss) {
@@ -102,7 +103,11 @@ final class Browser {
                 if (!tryMoveTo(at)) {
                     return false;
                 }
-                Optional<Item> item = context.intake().preview(topic, backlog, at);
+                Optional<Item> item = backlog.hasRead(at)
+                        ? backlog.find(at)
+                                .filter(read -> Listing.Request.statusesOf(request.state())
+                                        .contains(read.status()))
+                        : context.intake().preview(topic, backlog, at);
                 if (item.isPresent()) {
                     examine(backlog, item.get());
                     at = item.get().end() - 1;

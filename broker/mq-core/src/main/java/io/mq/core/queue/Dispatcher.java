@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +51,9 @@ final class Dispatcher {
     /** How long a partition is skipped after a lease command has failed. */
     private static final long BACKOFF_NANOS = Duration.ofMillis(200).toNanos();
 
+    /** How long a lease command in flight may keep the less urgent messages of other partitions waiting. */
+    private static final long URGENT_WAIT_NANOS = Duration.ofMillis(500).toNanos();
+
     /**
      * Above this number of blocked messages in a partition, the dispatcher spreads the ready messages evenly over the
      * members instead of filling batches. In such a partition, only a few messages become ready at a time, and full
@@ -60,6 +62,8 @@ final class Dispatcher {
     private static final int BLOCKED_FEW = 100;
 
     private final QueueContext context;
+    private final Throttles throttles;
+    private final PrioritySearches searches;
     private final String group;
     private final Consumer<Member> onLeft;
     private final SerialQueueExecutor serialExecutor;
@@ -81,6 +85,7 @@ final class Dispatcher {
     /** The dispatcher's state for one partition. */
     private static final class Source {
         boolean isBusy;
+        long busySinceNanos;
         OptionalLong failedAt = OptionalLong.empty();
 
         /** Set by a cache miss, and null again once the partition has leased messages or has none to offer. */
@@ -106,8 +111,16 @@ final class Dispatcher {
         }
     }
 
-    Dispatcher(QueueContext context, String group, Topic topic, Consumer<Member> onLeft) {
+    Dispatcher(
+            QueueContext context,
+            Throttles throttles,
+            PrioritySearches searches,
+            String group,
+            Topic topic,
+            Consumer<Member> onLeft) {
         this.context = context;
+        this.throttles = throttles;
+        this.searches = searches;
         this.group = group;
         this.topic = topic;
         this.onLeft = onLeft;
@@ -143,6 +156,9 @@ final class Dispatcher {
         if (members.remove(member)) {
             selective -= member.request.selection().isPlain() ? 0 : 1;
             planners.values().forEach(planner -> planner.remove(member));
+            if (members.isEmpty()) {
+                throttles.find(group).ifPresent(throttle -> throttle.leave(this));
+            }
             onLeft.accept(member);
             onRemoved.accept(topic);
         }
@@ -177,10 +193,6 @@ final class Dispatcher {
         } else {
             context.delivery().execute(task);
         }
-    }
-
-    private long nanoTime() {
-        return context.delivery().nanoClock().getAsLong();
     }
 
     private Optional<SegmentNotCachedException> findMiss() {
@@ -219,22 +231,16 @@ final class Dispatcher {
      * because a partition with available messages has a lease command in flight or is still being searched.
      */
     private Predicate<Member> serve(GroupSettings settings) {
-        List<Offer> offers = offers(settings.retries());
-        if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
-            List<MemberCredit> withCredit = members.stream()
-                    .filter(member -> !member.hasLeaseInFlight)
-                    .map(member -> member.credit(topic))
-                    .filter(credit -> credit.messages() > 0)
-                    .collect(Collectors.toCollection(ArrayList::new));
-            for (Offer offer : offers) {
-                if (offer.source.isBusy || withCredit.isEmpty() || isSearching) {
-                    continue;
-                }
-                if (selective > 0) {
-                    leaseSelected(offer, withCredit, settings.retries());
-                } else {
-                    leaseOldest(offer, choose(offer, withCredit, settings), settings.retries());
-                }
+        Optional<Throttle> throttle =
+                settings.limits().throttles() ? Optional.of(throttles.require(group)) : Optional.empty();
+        List<Offer> offers = context.findPause(group).isPresent() ? List.of() : offers(settings.retries());
+        try (Permits permits = new Permits(throttle, this)) {
+            if (offers.stream().anyMatch(offer -> !offer.source.isBusy)) {
+                lease(offers, settings, permits);
+            }
+            if (permits.left() == 0) {
+                boolean mayComeSoon = !permits.isExhausted();
+                return member -> mayComeSoon;
             }
         }
         if (selective > 0) {
@@ -244,6 +250,58 @@ final class Dispatcher {
         }
         boolean isBusy = offers.stream().anyMatch(offer -> offer.source.isBusy);
         return member -> isBusy;
+    }
+
+    private void lease(List<Offer> offers, GroupSettings settings, Permits permits) {
+        List<MemberCredit> withCredit = members.stream()
+                .filter(member -> !member.hasLeaseInFlight)
+                .map(member -> member.credit(topic))
+                .filter(credit -> credit.messages() > 0)
+                .collect(Collectors.toCollection(ArrayList::new));
+        permits.borrowFor(withCredit);
+        PartitionRanking ranking = rank(offers, permits.left() > 0 ? withCredit : List.of());
+        for (Offer offer : offers) {
+            if (withCredit.isEmpty() || permits.left() == 0 || isSearching) {
+                return;
+            }
+            ranking.beginTurn(offer.queue);
+            if (offer.source.isBusy) {
+                if (context.nanoTime() - offer.source.busySinceNanos < URGENT_WAIT_NANOS) {
+                    ranking.deferAll();
+                }
+                continue;
+            }
+            if (selective > 0) {
+                leaseSelected(offer, withCredit, settings.retries(), permits, ranking);
+            } else {
+                leaseOldest(offer, choose(offer, withCredit, settings, permits.left()), settings.retries(), permits);
+            }
+            withCredit.removeIf(credit -> credit.member().hasLeaseInFlight);
+        }
+    }
+
+    /** Moves the partitions with the most urgent messages to the front, if a member wants those first. */
+    private PartitionRanking rank(List<Offer> offers, List<MemberCredit> withCredit) {
+        PartitionRanking ranking = new PartitionRanking();
+        if (selective > 0
+                && offers.size() > 1
+                && withCredit.stream()
+                        .anyMatch(credit -> credit.member().request.selection().isByPriority())
+                && offers.stream()
+                        .anyMatch(offer -> !context.state()
+                                .priorities(topic, offer.queue.partition())
+                                .isEmpty())) {
+            for (Offer offer : offers) {
+                backlog(offer.queue)
+                        .filter(backlog -> !isSearching)
+                        .ifPresent(backlog -> ranking.add(
+                                offer.queue,
+                                planner(offer.queue)
+                                        .highestPriority(topic, backlog, offer.backlogSummary, withCredit)));
+            }
+            offers.sort(Comparator.comparing(Offer::queue, ranking.order()));
+        }
+        return ranking;
     }
 
     /**
@@ -270,7 +328,7 @@ final class Dispatcher {
                         context.intake().capacity(backlog.id(), summary),
                         fairShare(backlog.id(), summary));
                 boolean isBackingOff =
-                        source.failedAt.isPresent() && nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
+                        source.failedAt.isPresent() && context.nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
                 boolean hasMessages = offer.messages() > 0
                         || (selective > 0 && summary.blocked() > 0 && summary.leased() > 0 && summary.allowance() > 0);
                 if (!hasMessages) {
@@ -294,25 +352,28 @@ final class Dispatcher {
     }
 
     /**
-     * Chooses the members that the partition's next lease command serves, and removes them from the given list. If
+     * Chooses the members that the partition's next lease command serves. If
      * there are enough messages for all members, the command gives full batches to a few members, and later commands
      * serve the rest. This is cheaper than a small batch for every member, because each batch has the overhead of
      * dozens of messages.
      */
-    private List<MemberCredit> choose(Offer offer, List<MemberCredit> withCredit, GroupSettings settings) {
+    private List<MemberCredit> choose(Offer offer, List<MemberCredit> withCredit, GroupSettings settings, int permits) {
         List<MemberCredit> fitting = new ArrayList<>();
         int left = offer.messages();
+        int permitsLeft = permits;
         for (MemberCredit credit : withCredit) {
             if (credit.held() < offer.backlogSummary.heldMax()) {
-                fitting.add(credit);
+                MemberCredit permitted = credit.atMost(permitsLeft);
+                fitting.add(permitted);
+                permitsLeft -= permitted.messages();
                 left -= Math.min(credit.messages(), offer.fairShare);
-                if (left <= 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
+                if (left <= 0 || permitsLeft == 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
                     break;
                 }
             }
         }
         if (!fitting.isEmpty()) {
-            withCredit.removeAll(new HashSet<>(fitting));
+
             return fitting;
         }
         // The next message is a suspected poison message, and every member holds too many messages to receive it. Stop
@@ -320,24 +381,33 @@ final class Dispatcher {
         // give it the suspect anyway: the messages that it has held for so long evidently do not crash it.
         MemberCredit leastLoaded = Collections.min(withCredit, Comparator.comparingInt(MemberCredit::held));
         withCredit.remove(leastLoaded);
-        long since = offer.source.noEligibleMemberSince.orElse(nanoTime());
+        long since = offer.source.noEligibleMemberSince.orElse(context.nanoTime());
         offer.source.noEligibleMemberSince = OptionalLong.of(since);
-        boolean isOverdue = nanoTime() - since
+        boolean isOverdue = context.nanoTime() - since
                 > Math.min(
                         settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
-        return isOverdue && leastLoaded.isNewBatch() ? List.of(leastLoaded.holdingNothing()) : List.of();
+        return isOverdue && leastLoaded.isNewBatch()
+                ? List.of(leastLoaded.holdingNothing().atMost(permits))
+                : List.of();
     }
 
-    private void leaseSelected(Offer offer, List<MemberCredit> withCredit, RetryPolicy retries) {
-        LeasePlanner planner = planners.computeIfAbsent(
-                offer.queue, queue -> new LeasePlanner(context, queue, members, this::wake, () -> searchLater(queue)));
+    private LeasePlanner planner(QueueId queue) {
+        return planners.computeIfAbsent(
+                queue,
+                first -> new LeasePlanner(context, searches, queue, members, this::wake, () -> searchLater(queue)));
+    }
+
+    private void leaseSelected(
+            Offer offer,
+            List<MemberCredit> withCredit,
+            RetryPolicy retries,
+            Permits permits,
+            PartitionRanking ranking) {
         offer.source.download = null;
         backlog(offer.queue)
-                .flatMap(backlog -> planner.propose(topic, backlog, offer.backlogSummary, withCredit, retries))
-                .ifPresent(proposal -> {
-                    track(offer, proposal, List.copyOf(withCredit));
-                    withCredit.removeIf(credit -> credit.member().hasLeaseInFlight);
-                });
+                .flatMap(backlog -> planner(offer.queue)
+                        .propose(topic, backlog, offer.backlogSummary, withCredit, retries, permits.left(), ranking))
+                .ifPresent(proposal -> track(offer, proposal, List.copyOf(withCredit), permits));
     }
 
     /** Ends this step, so that a search of many partitions does not hold the thread. The next partition goes first. */
@@ -347,7 +417,7 @@ final class Dispatcher {
         wake();
     }
 
-    private void leaseOldest(Offer offer, List<MemberCredit> chosen, RetryPolicy retries) {
+    private void leaseOldest(Offer offer, List<MemberCredit> chosen, RetryPolicy retries, Permits permits) {
         if (chosen.isEmpty()) {
             return;
         }
@@ -359,11 +429,11 @@ final class Dispatcher {
             boolean takesAll = demands.size() == chosen.size() - 1;
             demands.add(credit.demand(takesAll ? credit.messages() : Math.min(credit.messages(), shareMax)));
         }
-        track(offer, new Proposal(chosen, demands, submit(offer, demands, retries)), chosen);
+        track(offer, new Proposal(chosen, demands, submit(offer, demands, retries)), chosen, permits);
     }
 
     /** @param affected the members to notify if the command fails */
-    private void track(Offer offer, Proposal proposal, List<MemberCredit> affected) {
+    private void track(Offer offer, Proposal proposal, List<MemberCredit> affected, Permits permits) {
         List<MemberCredit> chosen = proposal.chosen();
         List<LeaseDemand> demands = proposal.demands();
         for (MemberCredit credit : chosen) {
@@ -371,11 +441,14 @@ final class Dispatcher {
             moveToBack(credit.member());
         }
         offer.source.isBusy = true;
+        offer.source.busySinceNanos = context.nanoTime();
         offer.source.noEligibleMemberSince = OptionalLong.empty();
         firstPartition = offer.queue.partition().partition() + 1;
+        Consumer<List<List<Granted>>> returnPermits = permits.spendOn(demands);
         var unused = proposal.result()
                 .whenCompleteAsync(
                         (granted, failure) -> {
+                            returnPermits.accept(failure == null ? granted : List.of());
                             offer.source.isBusy = false;
                             offer.source.download = null;
                             chosen.forEach(credit -> credit.member().hasLeaseInFlight = false);
@@ -467,7 +540,7 @@ final class Dispatcher {
     }
 
     private void deliver(Offer offer, Member member, LeasedBatch.Share share) {
-        if (!members.contains(member)) {
+        if (!members.contains(member) || context.findPause(group).isPresent()) {
             context.settleInBackground(topic, share.queue(), share.released());
             return;
         }
@@ -509,7 +582,7 @@ final class Dispatcher {
     }
 
     private void failed(Offer offer, List<MemberCredit> chosen, List<LeaseDemand> demands, BrokerException reason) {
-        offer.source.failedAt = OptionalLong.of(nanoTime());
+        offer.source.failedAt = OptionalLong.of(context.nanoTime());
         boolean isInDoubt = reason.reason() == Reason.OUTCOME_UNKNOWN;
         chosen.forEach(credit -> credit.member()
                 .leaseFailed(isInDoubt ? BrokerException.notLeading("the leader has changed; retry") : reason));

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 public final class Dispatchers {
     private final QueueContext context;
     private final DeliveryConfig config;
+    private final Throttles throttles;
+    private final PrioritySearches searches;
 
     /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
     private final Map<Integer, Map<String, Served>> byTopic = new ConcurrentHashMap<>();
@@ -36,6 +38,8 @@ public final class Dispatchers {
     Dispatchers(QueueContext context, DeliveryConfig config) {
         this.context = context;
         this.config = config;
+        this.throttles = new Throttles(context);
+        this.searches = new PrioritySearches(context);
     }
 
     /**
@@ -53,7 +57,8 @@ public final class Dispatchers {
                         member.request.group(),
                         group -> new Served(
                                 group,
-                                new Dispatcher(context, group, topic, left -> remove(topic.id(), left)),
+                                new Dispatcher(
+                                        context, throttles, searches, group, topic, left -> remove(topic.id(), left)),
                                 ConcurrentHashMap.newKeySet()));
         served.members.add(member);
         members++;
@@ -113,6 +118,8 @@ public final class Dispatchers {
      * that they check their timeouts. Must be called several times a second.
      */
     public void review() {
+        throttles.removeOutdated();
+        searches.removeObsolete();
         all().forEach(served -> context.host()
                 .refusalOfStreams(served.group)
                 .ifPresentOrElse(
@@ -148,6 +155,11 @@ public final class Dispatchers {
                 .map(member -> member.request)
                 .filter(request -> request.topic().equals(topic))
                 .noneMatch(request -> request.selection().selector().isAll());
+    }
+
+    /** Returns whether a group's rate limit or concurrency limit allows no further lease at the moment. */
+    public boolean isThrottled(String group) {
+        return throttles.find(group).filter(Throttle::isExhausted).isPresent();
     }
 
     /** Returns the number of open streams and waiting receive calls. */

@@ -61,7 +61,7 @@ final class Explainer {
         }
         Backlog backlog =
                 context.state().backlog(group, topic, message.partition()).orElseThrow();
-        if (place.offset() >= backlog.next()) {
+        if (!backlog.hasRead(place.offset())) {
             return unlessUndeliverable(place, () -> ahead(backlog, place.offset()));
         }
         return backlog.find(place.offset())
@@ -108,7 +108,11 @@ final class Explainer {
                                 "The message is ready, and no member of the group reads its partition.")));
     }
 
-    private static Explanation atOwner(long offset, String owner, long position) {
+    private Explanation atOwner(long offset, String owner, long position) {
+        Optional<String> hold = findGroupHold();
+        if (offset >= position && hold.isPresent()) {
+            return Explanation.of(DeliveryState.READY, "The message is ready. " + hold.get());
+        }
         return offset < position
                 ? Explanation.of(
                         DeliveryState.LEASED,
@@ -266,7 +270,19 @@ final class Explainer {
                 .orElse("its consumer requested it");
     }
 
+    /** Returns the sentence that explains a pause or a limit which holds back all of the group's messages. */
+    private Optional<String> findGroupHold() {
+        return context.findPause(group)
+                .map(pause -> "But the group is %s.".formatted(pause.describe()))
+                .or(() -> Optional.of("But the group has reached its rate limit or its concurrency limit.")
+                        .filter(text -> dispatchers.isThrottled(group)));
+    }
+
     private String whyNotYet(Backlog backlog, Item item) {
+        Optional<String> hold = findGroupHold();
+        if (hold.isPresent()) {
+            return hold.get();
+        }
         List<Membership> streams = dispatchers
                 .streams(group)
                 .filter(stream -> stream.request.topic().equals(topic.name()))

@@ -12,6 +12,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.Sha256;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.StoredRecords.Stored;
 import io.mq.core.read.ReadResult;
@@ -19,7 +20,6 @@ import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +48,9 @@ final class Intake {
      */
     private static final int ARRIVALS_MAX = 4000;
 
+    /** The number of ready or blocked messages in a partition that may have been admitted early. */
+    static final int EARLY_MAX = 20_000;
+
     private static final int READ_BYTES_MAX = 1 << 20;
 
     private final QueueHost host;
@@ -74,7 +77,8 @@ final class Intake {
         return capacity(summary, unread(queue, summary.next()));
     }
 
-    private int capacity(BacklogSummary summary, long available) {
+    private int capacity(BacklogSummary whole, long available) {
+        BacklogSummary summary = whole.withoutEarly();
         // All new messages may turn out to be blocked, so read fewer when close to that limit.
         int countMax = summary.blocked() + ARRIVALS_MAX > BLOCKED_MAX ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
         long capacity = Math.min(available, countMax);
@@ -89,7 +93,15 @@ final class Intake {
     private int searchCapacity(BacklogSummary summary, long available) {
         int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
         int capacity = Math.min(capacity(summary, available), QueueContext.MESSAGES_MAX);
-        return Math.max(0, Math.min(capacity, readyMax - summary.ready()));
+        return Math.max(0, Math.min(capacity, readyMax - summary.withoutEarly().ready()));
+    }
+
+    /** Returns the number of urgent messages that may be admitted before the queue has read up to them. */
+    int earlyCapacity(BacklogSummary summary) {
+        int room = EARLY_MAX - summary.early().ready() - summary.early().blocked();
+        return memory.isShort() || !host.hasLevel(FeatureLevels.RELEASE_0_5)
+                ? 0
+                : Math.min(room, memory.mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED);
     }
 
     void setSearching(QueueId queue, boolean isSearching) {
@@ -141,7 +153,7 @@ final class Intake {
             Function<Admission, CompletableFuture<R>> submit) {
         StateMemory.Claim claim = memory.claim();
         try {
-            int count = claim.addMessages(summary, wanted);
+            int count = claim.addMessages(summary.withoutEarly(), wanted);
             ReadResult<Admission> result = read.apply(count);
             if (!(result instanceof ReadResult.Found)) {
                 claim.close();
@@ -179,7 +191,7 @@ final class Intake {
     /** @param rangeEndMax limits an unreadable range, which may extend beyond {@code count} messages */
     private ReadResult<Admission> read(Topic topic, QueueId queue, long from, int count, long rangeEndMax) {
         Filter filter = state.filter(queue.group());
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         List<Arrival> arrivals = new ArrayList<>(count);
         long offset = from;
         for (long bytes = 0; offset < from + count && bytes < READ_BYTES_MAX; offset++) {
@@ -220,7 +232,7 @@ final class Intake {
                 : new Arrival(place.offset(), 0, 0, appendedAt, 0);
     }
 
-    private static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
+    static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
         long expiry = Expiry.of(topic, stored.record(), stored.appendedAt());
         long key = stored.record().key().map(bytes -> digestOf(bytes, digest)).orElse(0L);
         // An absolute expiry time can equal the append time, but a TTL of 0 would mean that there is none.
@@ -233,16 +245,8 @@ final class Intake {
      * keys, the chance of any collision is 1 in 18 million. A collision is harmless: the messages of the two keys
      * merely wait for each other.
      */
-    private static long digestOf(ByteBuffer key, MessageDigest digest) {
+    static long digestOf(ByteBuffer key, MessageDigest digest) {
         digest.update(key.duplicate());
         return ByteBuffer.wrap(digest.digest()).getLong() | 1;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.MessageChooser;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeasePlanner {
     private final QueueContext context;
+    private final PrioritySearches searches;
     private final QueueId queue;
     private final Collection<Member> members;
     private final Runnable planAgain;
@@ -56,8 +58,14 @@ final class LeasePlanner {
      * @param searchAgain runs instead of {@code planAgain} if the round has used up its budget
      */
     LeasePlanner(
-            QueueContext context, QueueId queue, Collection<Member> members, Runnable planAgain, Runnable searchAgain) {
+            QueueContext context,
+            PrioritySearches searches,
+            QueueId queue,
+            Collection<Member> members,
+            Runnable planAgain,
+            Runnable searchAgain) {
         this.context = context;
+        this.searches = searches;
         this.queue = queue;
         this.members = members;
         this.planAgain = planAgain;
@@ -70,10 +78,53 @@ final class LeasePlanner {
         context.intake().setSearching(queue, false);
     }
 
+    private SelectionIndex indexOf(Member member) {
+        SelectionIndex index = indexes.computeIfAbsent(
+                member.request.selection(), selection -> new SelectionIndex(selection, context.memory()));
+        index.add(member);
+        return index;
+    }
+
+    /** Returns the highest priority that the partition may have for the members that want priority order. */
+    int highestPriority(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits) {
+        SelectionScan scan = new SelectionScan(context, topic, backlog, backlog.lookahead(Admission.NONE));
+        PrioritySearch.Unread unread = searches.unread(topic, backlog, summary, scan.lookahead.end());
+        List<SelectionIndex> byPriority = credits.stream()
+                .map(MemberCredit::member)
+                .filter(member -> member.request.selection().isByPriority())
+                .map(this::indexOf)
+                .distinct()
+                .toList();
+        int highest = Priority.NONE;
+        try {
+            for (SelectionIndex index : byPriority) {
+                index.advance(scan, context.state().filter(queue.group()));
+                boolean isUnknown = index.isBehind(scan) && scan.findDownload().isEmpty();
+                highest = Math.max(
+                        highest,
+                        isUnknown ? Priority.MAX : SelectionIndex.priorityOf(scan.lookahead.firstRank(index.matches)));
+            }
+        } catch (BrokerException e) {
+            // The partition's own round reports the failure.
+            return Priority.MAX;
+        }
+        // A partition that may not be waited for gets no turn while others are more urgent, so its search starts here.
+        if (unread.priority() > Math.max(highest, unread.awaited())) {
+            searches.of(backlog).start(topic, highest, planAgain);
+        }
+        return Math.max(highest, unread.awaited());
+    }
+
     /** Runs one round. Returns empty if no command was needed. A failure to read yields a failed proposal. */
     Optional<Proposal> propose(
-            Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
-        Round round = new Round(topic, backlog, summary, credits, retries);
+            Topic topic,
+            Backlog backlog,
+            BacklogSummary summary,
+            List<MemberCredit> credits,
+            RetryPolicy retries,
+            int messagesMax,
+            PartitionRanking ranking) {
+        Round round = new Round(topic, backlog, summary, credits, retries, messagesMax, ranking);
         try {
             CompletableFuture<List<List<Granted>>> result = round.run();
             return round.hasSubmitted || round.miss != null
@@ -94,6 +145,7 @@ final class LeasePlanner {
         private final BacklogSummary summary;
         private final List<MemberCredit> credits;
         private final RetryPolicy retries;
+        private final PartitionRanking ranking;
         private final long unread;
         private final int capacity;
 
@@ -104,30 +156,42 @@ final class LeasePlanner {
         private final Map<Selection, Integer> keyShares = new HashMap<>();
 
         private SelectionScan scan;
+        private PrioritySearch.Unread urgent = PrioritySearch.Unread.NONE;
         private int messagesLeft;
+
+        /** The lowest priority that is the best on offer for some member. The log must be searched for higher ones. */
+        private int lowestOffered = Priority.MAX;
 
         /** The download that some member needs, or null. It does not keep the other members from being served. */
         private SegmentNotCachedException miss;
 
-        Round(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits, RetryPolicy retries) {
+        Round(
+                Topic topic,
+                Backlog backlog,
+                BacklogSummary summary,
+                List<MemberCredit> credits,
+                RetryPolicy retries,
+                int messagesMax,
+                PartitionRanking ranking) {
             this.topic = topic;
             this.backlog = backlog;
             this.summary = summary;
             this.credits = credits;
             this.retries = retries;
+            this.ranking = ranking;
             this.unread = context.intake().unread(queue, summary.next());
             this.capacity = context.intake().searchCapacity(queue, summary);
-            this.messagesLeft = Math.min(summary.allowance(), QueueContext.MESSAGES_MAX);
+            this.messagesLeft = Math.min(messagesMax, Math.min(summary.allowance(), QueueContext.MESSAGES_MAX));
         }
 
         CompletableFuture<List<List<Granted>>> run() {
             for (MemberCredit credit : credits) {
                 Selection selection = credit.member().request.selection();
                 competitors.merge(selection, 1, Integer::sum);
-                indexes.computeIfAbsent(selection, first -> new SelectionIndex(selection, context.memory()))
-                        .add(credit.member());
+                indexOf(credit.member());
             }
-            boolean readsLog = capacity > 0 && (wantsMore || summary.ready() < QueueContext.MESSAGES_MAX);
+            boolean readsLog =
+                    capacity > 0 && (wantsMore || summary.withoutEarly().ready() < QueueContext.MESSAGES_MAX);
             CompletableFuture<List<List<Granted>>> result = readsLog ? admitAndSubmit() : submit(Admission.NONE);
             if (!hasSubmitted && miss != null) {
                 return CompletableFuture.failedFuture(miss);
@@ -151,6 +215,10 @@ final class LeasePlanner {
 
         private CompletableFuture<List<List<Granted>>> submit(Admission admission) {
             scan = new SelectionScan(context, topic, backlog, backlog.lookahead(admission));
+            // Ask before the indexes advance, so that they contain whatever a finished search has admitted.
+            if (competitors.keySet().stream().anyMatch(Selection::isByPriority)) {
+                urgent = searches.unread(topic, backlog, summary, scan.lookahead.end());
+            }
             List<SelectionIndex> inTurn = competitors.keySet().stream()
                     .map(indexes::get)
                     .sorted(Comparator.comparingLong(index -> index.lastTurn))
@@ -165,6 +233,9 @@ final class LeasePlanner {
             miss = scan.findDownload().orElse(miss);
             wantsMore = false;
             scan.lookahead.choose(this::serveAll);
+            if (lowestOffered < urgent.priority()) {
+                searches.of(backlog).start(topic, lowestOffered, planAgain);
+            }
             dropDemandsThatNeedDownload();
             context.intake().setSearching(queue, wantsMore && unread > 0);
             hasSubmitted = !demands.isEmpty() || admission.to() > admission.from() || summary.isDue();
@@ -241,6 +312,9 @@ final class LeasePlanner {
             boolean awaitsTimeouts = summary.isDue() && !member.timeoutsProcessed.get(partition);
             member.timeoutsProcessed.set(partition);
             if (awaitsTimeouts || messagesLeft == 0 || (isBehind && selection.isByPriority())) {
+                if (miss == null && !summary.isCircuitOpen()) {
+                    ranking.defer(member);
+                }
                 return;
             }
             long waiting = unread + summary.ready() + summary.blocked();
@@ -248,7 +322,11 @@ final class LeasePlanner {
             LeaseDemand demand = credit.demand((int) Math.min(fairShare, Math.min(credit.messages(), messagesLeft)));
             KeyAffinity affinity =
                     index.owners.affinityOf(member, keyShares.getOrDefault(selection, Integer.MAX_VALUE));
-            Result result = chooser.choose(demand, retries, index.matches, affinity, selection.hasKeyAffinity());
+            Result result = chooser.choose(
+                    demand, retries, index.matches, affinity, selection.hasKeyAffinity(), rankLimits(member));
+            if (selection.isByPriority() && result.firstRank().isPresent()) {
+                lowestOffered = Math.min(lowestOffered, SelectionIndex.priorityOf(result.firstRank()));
+            }
             boolean isIsolated = result.stop() == Stop.SUSPECT || result.stop() == Stop.LAST_ATTEMPT;
             wantsMore |= result.stop() == Stop.NO_MATCH && !isBehind;
             if (!result.choices().isEmpty()) {
@@ -258,11 +336,20 @@ final class LeasePlanner {
                 if (selection.hasKeyAffinity()) {
                     index.owners.assign(member, result.keys());
                 }
+            } else if (result.stop() == Stop.OUTRANKED) {
+                ranking.defer(member);
             } else if (isIsolated && member.isExemptFromIsolation(credit.held(), result.stop() == Stop.LAST_ATTEMPT)) {
                 serve(chooser, credit.holdingNothing());
             } else if (isIsolated || (!isBehind && hasSeenAll())) {
                 member.exhaustedPartitions.set(partition);
             }
+        }
+
+        /** Without priority order, all matches have the first rank, and so pass any limits. */
+        private MessageChooser.RankLimits rankLimits(Member member) {
+            return new MessageChooser.RankLimits(
+                    SelectionIndex.rankOf(Math.max(urgent.awaited(), ranking.awaitedBy(member))),
+                    SelectionIndex.rankOf(ranking.highestLater()));
         }
 
         private boolean hasSeenAll() {

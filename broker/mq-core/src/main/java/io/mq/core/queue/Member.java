@@ -49,6 +49,10 @@ abstract class Member {
      * delivery batch, in which case that message may exceed {@code bytes}.
      */
     record MemberCredit(Member member, int messages, int bytes, int held, boolean isNewBatch) {
+        MemberCredit atMost(int messagesMax) {
+            return new MemberCredit(member, Math.min(messages, messagesMax), bytes, held, isNewBatch);
+        }
+
         MemberCredit holdingNothing() {
             return new MemberCredit(member, messages, bytes, 0, isNewBatch);
         }

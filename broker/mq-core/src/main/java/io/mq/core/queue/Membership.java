@@ -174,12 +174,8 @@ public final class Membership extends Member {
         dispatcher.whenCaughtUp(() -> {
             exhaustedPartitions.clear();
             timeoutsProcessed.clear();
-            drain = new Drain(onDone, nanoTime());
+            drain = new Drain(onDone, context.nanoTime());
         });
-    }
-
-    private long nanoTime() {
-        return context.delivery().nanoClock().getAsLong();
     }
 
     public void leave(LeaveReason leaveReason) {
@@ -252,9 +248,9 @@ public final class Membership extends Member {
     @Override
     boolean isExemptFromIsolation(int held, boolean isLastAttempt) {
         if (stall == null || stall.held != held) {
-            stall = new Stall(held, nanoTime());
+            stall = new Stall(held, context.nanoTime());
         }
-        long stalledNanos = nanoTime() - stall.sinceNanos;
+        long stalledNanos = context.nanoTime() - stall.sinceNanos;
         boolean hasWaited = stalledNanos > ISOLATION_WAIT.toNanos();
         // A consumer normally drains when it has nothing left to process. A wrong guess on the last attempt could
         // dead-letter a harmless message, so that case needs both the wait and the drain.
@@ -316,8 +312,8 @@ public final class Membership extends Member {
         if (drain == null || drain.wasBusy || worker.isBusy()) {
             return true;
         }
-        boolean mayRecover =
-                (hasLeaseFailed || miss.isPresent()) && nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
+        boolean mayRecover = (hasLeaseFailed || miss.isPresent())
+                && context.nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
         if (!(mayComeSoon || mayRecover) || credit(topic).messages() <= 0) {
             drain.onDone.run();
             drain = null;

@@ -51,7 +51,7 @@ final class Pauses {
         if (unread == 0 || (summary.ready() > 0 && !context.intake().isSearching(backlog.id()))) {
             return Optional.empty();
         }
-        if (summary.blocked() >= Intake.BLOCKED_MAX) {
+        if (summary.withoutEarly().blocked() >= Intake.BLOCKED_MAX) {
             return Optional.of(blocked(backlog, summary, unread));
         }
         if (summary.ready() > 0 && context.intake().searchCapacity(backlog.id(), summary) == 0) {

@@ -45,11 +45,11 @@ final class Poll extends Member {
         super(context, request);
         this.messagesMax = messagesMax;
         this.answer = answer;
-        this.endNanos = context.delivery().nanoClock().getAsLong() + wait.toNanos();
+        this.endNanos = context.nanoTime() + wait.toNanos();
     }
 
     private long overdueNanos() {
-        return context.delivery().nanoClock().getAsLong() - endNanos;
+        return context.nanoTime() - endNanos;
     }
 
     @Override

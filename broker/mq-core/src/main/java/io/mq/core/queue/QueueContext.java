@@ -13,6 +13,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -60,6 +61,14 @@ record QueueContext(
 
     long now() {
         return delivery.clock().millis();
+    }
+
+    long nanoTime() {
+        return delivery.nanoClock().getAsLong();
+    }
+
+    Optional<GroupPause> findPause(String group) {
+        return state.settings(group).limits().activePause(delivery.clock());
     }
 
     DownloadWaits downloads() {

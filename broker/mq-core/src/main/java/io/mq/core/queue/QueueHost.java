@@ -94,4 +94,7 @@ public interface QueueHost {
      * otherwise the error to send to the client.
      */
     Optional<BrokerException> refusalOfStreams(String group);
+
+    /** Returns when this node became the group's coordinator, or empty if another node is the coordinator. */
+    Optional<Long> coordinatorSinceNanos(String group);
 }

@@ -80,7 +80,7 @@ public final class QueueMaintenance {
         this.starting = new QueueTask(context, "a queue group cannot start in added partitions");
         this.retrying = new QueueTask(context, "damaged messages cannot be read again");
         this.damage = context.host().tasks().add("damaged messages cannot be delivered");
-        this.damageRetryNanos = context.delivery().nanoClock().getAsLong();
+        this.damageRetryNanos = context.nanoTime();
     }
 
     /**
@@ -91,7 +91,7 @@ public final class QueueMaintenance {
         StateView state = context.state();
         context.memory().measure();
         Set<QueueId> openCircuitsNow = new HashSet<>();
-        long nowNanos = context.delivery().nanoClock().getAsLong();
+        long nowNanos = context.nanoTime();
         boolean retriesDamage = nowNanos - damageRetryNanos >= 0;
         Map<QueueId, DamageRetry> damageRetriesNow = new HashMap<>();
         int firstReads = 0;

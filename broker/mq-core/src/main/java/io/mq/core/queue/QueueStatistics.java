@@ -72,7 +72,7 @@ public record QueueStatistics(
     static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
         return backlog.withLock(() -> {
             Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
-            counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.next()));
+            counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.countRead()));
             for (Status status : Status.values()) {
                 counts.merge(status.deliveryState(), backlog.countMessages(status), Long::sum);
             }

@@ -187,7 +187,7 @@ public final class Queues {
                     if (context.state()
                             .backlog(queue.group(), topic, queue.partition().partition())
                             .filter(backlog -> offset >= 0
-                                    && offset < backlog.next()
+                                    && backlog.hasRead(offset)
                                     && backlog.find(offset).isEmpty())
                             .isEmpty()) {
                         throw BrokerException.of(

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead.Entry;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -46,7 +48,7 @@ final class SelectionIndex {
     /** Indexes take turns at a scan's budget, so that long searches do not starve the other members. */
     long lastTurn;
 
-    /** The messages before the cursor that have returned to the queue, and must be tested again. */
+    /** The messages that the cursor does not cover, because they were admitted early or have returned to the queue. */
     private final RankedOffsets retests = new RankedOffsets();
 
     private final Selection selection;
@@ -76,6 +78,14 @@ final class SelectionIndex {
         return EMPTY_HEAP_BYTES + selector.correlationIds().size() * Integer.BYTES;
     }
 
+    static int rankOf(int priority) {
+        return Priority.MAX - priority;
+    }
+
+    static int priorityOf(OptionalInt rank) {
+        return rank.isPresent() ? Priority.MAX - rank.getAsInt() : Priority.NONE;
+    }
+
     private boolean mayMatch(int digest) {
         return digest == 0 || idHashes.length == 0 || Arrays.binarySearch(idHashes, digest & ~PRIORITY_MASK) >= 0;
     }
@@ -85,7 +95,7 @@ final class SelectionIndex {
     }
 
     private static int digestOf(Record record) {
-        return hashOf(record.lastHeaderValue(JmsFields.CORRELATION_ID)) | (JmsFields.priority(record) + 1);
+        return hashOf(record.lastHeaderValue(JmsFields.CORRELATION_ID)) | (Priority.of(record) + 1);
     }
 
     void add(Member member) {
@@ -130,6 +140,7 @@ final class SelectionIndex {
         retests.clear();
         returnedPosition = returned.end();
         cursor = 0;
+        basis.backlog.forEachEarly(offset -> retests.add(0, offset));
     }
 
     /** Discards the test results of the messages that have returned to the queue. Does not read the disk. */
@@ -141,10 +152,8 @@ final class SelectionIndex {
         }
         for (long offset : offsets.get()) {
             returnedPosition++;
-            if (offset < cursor) {
-                matches.remove(offset);
-                retests.add(0, offset);
-            }
+            matches.remove(offset);
+            retests.add(0, offset);
         }
     }
 
@@ -203,8 +212,8 @@ final class SelectionIndex {
             scan.lookahead.remember(entry.offset(), digest);
         }
         if (message.isEmpty() || message.get().matches(selection.selector(), entry.attempt())) {
-            int priority = digest == 0 ? JmsFields.PRIORITY_DEFAULT : (digest & PRIORITY_MASK) - 1;
-            matches.add(selection.isByPriority() ? JmsFields.PRIORITY_MAX - priority : 0, entry.offset());
+            int priority = digest == 0 ? Priority.DEFAULT : (digest & PRIORITY_MASK) - 1;
+            matches.add(selection.isByPriority() ? rankOf(priority) : 0, entry.offset());
         }
         return true;
     }

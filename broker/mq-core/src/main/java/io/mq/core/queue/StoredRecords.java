@@ -69,6 +69,10 @@ final class StoredRecords {
 
     /** @param bytes the record's size as computed by {@link RecordCodec#weightOf} */
     record Stored(Record record, int bytes, long appendedAt) {
+        static Stored of(Record record, int encodedBytes, long appendedAt) {
+            return new Stored(record, encodedBytes + record.headerOverheadBytes(), appendedAt);
+        }
+
         /** Tests the message at {@code place} for its first delivery attempt. */
         boolean matches(Filter filter, Place place) {
             return filter.isAll()
@@ -223,8 +227,7 @@ final class StoredRecords {
                 isDetached ? new OffsetRecord(place.offset(), Slices.detach(encoded, size)) : found.get());
         return record.isEmpty()
                 ? new ReadResult.NoRecord<>()
-                : new ReadResult.Found<>(
-                        new Stored(record.get(), size + record.get().headerOverheadBytes(), batch.appendedAt));
+                : new ReadResult.Found<>(Stored.of(record.get(), size, batch.appendedAt));
     }
 
     private ReadResult<Batch> load(Place place) {

@@ -9,6 +9,9 @@ import io.mq.core.command.transaction.PrepareCommand;
 import io.mq.core.command.transaction.TransactCommand;
 import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.command.transaction.TransactionParts.BatchPart;
+import io.mq.core.message.Place;
+import io.mq.core.state.deduplication.DeduplicationIds;
+import io.mq.core.state.deduplication.RememberedId;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.state.transaction.Transactions;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Finds the batches that a journal's commands append. An instance must see the commands once and in order, because a
@@ -32,19 +36,55 @@ final class JournaledBatches {
 
     private final StateImage image;
 
+    private final DeduplicationIds appliedIds = new DeduplicationIds();
+
+    /** The deduplication ids in the commands so far. Their offsets are unknown. */
+    private final DeduplicationIds journaledIds = new DeduplicationIds();
+
     /** @param image the state after the applied commands */
     JournaledBatches(StateImage image) {
         this.image = image;
+        appliedIds.load(image);
         image.rows(Transactions.ROWS).values().stream()
                 .filter(TransactionRow::isPrepared)
                 .forEach(row -> prepared.put(row.id(), row.parts().batches()));
     }
 
-    /** Returns the batches that the command declares, unless the outcome of a transaction decides. */
     List<CarriedBatch> of(Command<?> command, boolean isApplied) {
+        List<CarriedBatch> appended = new ArrayList<>();
+        for (CarriedBatch batch : declaredBy(command, isApplied)) {
+            if (batch.id().isEmpty() || tryUseId(batch, isApplied)) {
+                appended.add(batch);
+            }
+        }
+        return appended;
+    }
+
+    /** Returns false if the batch repeats a deduplication id. */
+    private boolean tryUseId(CarriedBatch batch, boolean isApplied) {
+        long now = batch.batch().appendTimeMillis();
+        int topicId = batch.log().topicId();
+        RememberedId own = RememberedId.of(batch.id().orElseThrow(), new Place(batch.log(), 0), now);
+        Optional<Long> applied = appliedIds.find(topicId, own.id(), now).map(RememberedId::expiresAt);
+        Optional<Long> journaled = journaledIds.find(topicId, own.id(), now).map(RememberedId::expiresAt);
+        // The end of the window shows which command the state has the id from. An earlier one may have been refused.
+        boolean hasAppliedWindow = isApplied && applied.equals(Optional.of(own.expiresAt()));
+        boolean isRepeat = hasAppliedWindow
+                ? journaled.equals(applied)
+                : (journaled.isPresent()
+                        || applied.filter(end -> !isApplied || end < own.expiresAt())
+                                .isPresent());
+        if (!isRepeat) {
+            journaledIds.add(own);
+        }
+        return !isRepeat;
+    }
+
+    /** Returns the batches that the command declares, unless the outcome of a transaction decides. */
+    private List<CarriedBatch> declaredBy(Command<?> command, boolean isApplied) {
         return switch (command.type()) {
-            case TRANSACT -> transact((TransactCommand) command, isApplied);
-            case PREPARE -> prepare((PrepareCommand) command, isApplied);
+            case TRANSACT, TRANSACT_WITH_IDS -> transact((TransactCommand) command, isApplied);
+            case PREPARE, PREPARE_WITH_IDS -> prepare((PrepareCommand) command, isApplied);
             case DECIDE -> decide((DecideCommand) command);
             case ENCRYPT_PREPARED -> encrypt((EncryptPreparedCommand) command);
             case ABORT -> abort((AbortCommand) command);

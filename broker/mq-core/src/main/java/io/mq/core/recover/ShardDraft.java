@@ -317,9 +317,7 @@ final class ShardDraft {
     <K, V> void edit(StateTable<K, V> table, Consumer<Map<K, V>> editor) {
         Map<K, V> rows = new HashMap<>(image.rows(table));
         editor.accept(rows);
-        Map<StateTable<?, ?>, Map<?, ?>> others = new HashMap<>(image.tables());
-        others.remove(table);
-        image = new StateImage(image.applied(), image.nextTopicId(), others).with(table, rows);
+        image = image.with(table, rows);
     }
 
     StateImage finish(int nextTopicId) {

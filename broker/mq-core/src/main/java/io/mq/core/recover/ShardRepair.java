@@ -19,6 +19,8 @@ import io.mq.core.message.TopicKey;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.compaction.Compactions;
+import io.mq.core.state.deduplication.DeduplicationIds;
+import io.mq.core.state.deduplication.RememberedId;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
@@ -31,6 +33,7 @@ import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PageKey;
+import io.mq.core.state.queue.PriorityIndex;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
@@ -66,6 +69,7 @@ final class ShardRepair {
     private final Map<PartitionId, LogRepair> logs = new TreeMap<>();
     private final Map<PartitionId, LogRepair.Result> results = new TreeMap<>();
     private final List<Scheduled> scheduled = new ArrayList<>();
+    private final List<RememberedId> strandedIds = new ArrayList<>();
 
     private record Scheduled(PartitionId log, Range offsets, long dueAt) {}
 
@@ -105,6 +109,7 @@ final class ShardRepair {
         transactions.dropLostParts(this::hasKey);
         shard.change(state -> {
             state.completeRecovery();
+            strandedIds.forEach(state.deduplicationIds()::add);
             scheduled.forEach(batch -> state.delayIndexes()
                     .add(batch.log, batch.offsets.start(), (int) batch.offsets.count(), batch.dueAt));
             shard.forEachStranded(new StrandedCommands(state, results).rules(message -> unschedule(state, message)));
@@ -237,7 +242,11 @@ final class ShardRepair {
                 () -> matchers.values().forEach(BatchMatcher::addGap),
                 (command, found, isApplied) -> matches.add(matcherOf
                         .apply(found.log())
-                        .add(found.batch(), isApplied, command.type() == CommandType.TRANSACT)));
+                        .add(
+                                found.batch(),
+                                isApplied,
+                                command.type() == CommandType.TRANSACT
+                                        || command.type() == CommandType.TRANSACT_WITH_IDS)));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()), copies);
         }
@@ -245,6 +254,12 @@ final class ShardRepair {
             BatchMatcher.Journaled match = matches.remove();
             if (match.isMissing()) {
                 logs.get(found.log()).insert(found.batch(), match.offset());
+            }
+            if (found.id().isPresent() && !isApplied && match.offset() >= 0) {
+                strandedIds.add(RememberedId.of(
+                        found.id().get(),
+                        new Place(found.log(), match.offset()),
+                        found.batch().appendTimeMillis()));
             }
             if (found.dueAt().isPresent() && !isApplied && match.offset() >= 0) {
                 Range offsets =
@@ -327,11 +342,21 @@ final class ShardRepair {
                         .removeIf(key -> !results.containsKey(key.partition())
                                 || hasShrunk(key.partition())
                                 || !shard.image().rows(ProducerStates.PRODUCERS).containsKey(key.producerId())));
+        shard.edit(PriorityIndex.TABLE, rows -> rows.keySet().retainAll(results.keySet()));
+        shard.edit(DeduplicationIds.PAGES, rows -> DeduplicationIds.forgetLost(rows, this::isLost));
         shard.edit(DelayIndexes.PAGES, rows -> rows.keySet().removeIf(page -> !results.containsKey(page.partition())));
         shard.edit(
                 TopicKeys.KEYS,
                 rows -> rows.values()
                         .removeIf(key -> !shard.image().rows(Catalog.TOPICS).containsKey(key.topicId())));
+    }
+
+    private boolean isLost(Place message) {
+        LogRepair.Result log = results.get(message.log());
+        return log == null
+                || message.offset() >= log.state().end()
+                || log.lost().stream()
+                        .anyMatch(lost -> lost.start() <= message.offset() && message.offset() < lost.end());
     }
 
     private List<LogGap> gaps() {

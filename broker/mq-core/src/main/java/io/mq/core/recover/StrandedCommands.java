@@ -9,6 +9,8 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.deduplication.AppendOnceCommand;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
@@ -32,6 +34,7 @@ import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
@@ -97,6 +100,7 @@ final class StrandedCommands {
             AppendCommand.class,
             PlacedAppendCommand.class,
             ScheduleCommand.class,
+            AppendOnceCommand.class,
             StoreDueTimesCommand.class,
             CopyMessagesCommand.class,
             AdvanceLogStartCommand.class,
@@ -105,6 +109,7 @@ final class StrandedCommands {
     /** The commands that may depend on lost commands, or that matter only to a running broker and its clients. */
     private static final Set<Class<?>> DROPPED = Set.of(
             LeaseCommand.class,
+            AdmitEarlyCommand.class,
             SettleCommand.class,
             RedriveCommand.class,
             DeleteSettledCommand.class,
@@ -116,6 +121,7 @@ final class StrandedCommands {
             AdoptProducerCommand.class,
             ExpireProducersCommand.class,
             ExpireTransactorsCommand.class,
+            ExpireIdsCommand.class,
             OpenConnectionCommand.class,
             PutClaimCommand.class,
             ReleaseClaimCommand.class,

@@ -85,18 +85,19 @@ final class GroupAccess {
     }
 
     /**
-     * Runs {@code deletion} if every topic of the group is visible to the caller, that is, if the caller has some
+     * Runs {@code change} if every topic of the group is visible to the caller, that is, if the caller has some
      * permission on each. Seeking a group in a topic has the same requirement.
      */
-    <T> CompletableFuture<T> whenDeletable(String group, Supplier<CompletableFuture<T>> deletion) {
+    <T> CompletableFuture<T> whenTopicsVisible(
+            Operation operation, String action, String group, Supplier<CompletableFuture<T>> change) {
         if (authorizer.consumableTopics().coversEveryTopic()) {
-            return deletion.get();
+            return change.get();
         }
         return broker.caughtUp().thenCompose(upToDate -> {
             if (!seesAll(find(group).map(GroupDescription::topics).orElse(List.of()))) {
-                throw refused(Operation.DELETE, group, "delete group '%s' without a permission on each of its topics");
+                throw refused(operation, group, action + " group '%s' without a permission on each of its topics");
             }
-            return deletion.get();
+            return change.get();
         });
     }
 

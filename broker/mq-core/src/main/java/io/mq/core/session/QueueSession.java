@@ -9,6 +9,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.message.Claim;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.DiscardRequest;
 import io.mq.core.queue.Explanation;
@@ -112,6 +113,21 @@ public final class QueueSession {
                                 "alter",
                                 group,
                                 () -> broker.groups().configurer().alter(group, change, topics)));
+    }
+
+    /** Pausing needs the permissions of a seek in all of the group's topics, because messages may expire meanwhile. */
+    public CompletableFuture<GroupPause> pauseGroup(String group, Optional<Duration> duration) {
+        return control("pause", group, () -> broker.groups().configurer().pause(group, duration));
+    }
+
+    public CompletableFuture<Void> resumeGroup(String group) {
+        return control("resume", group, () -> broker.groups().configurer().resume(group));
+    }
+
+    private <T> CompletableFuture<T> control(String action, String group, Supplier<CompletableFuture<T>> change) {
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        return session.groupAccess()
+                .whenTopicsVisible(Operation.SEEK, action, group, () -> audited(action, group, change));
     }
 
     /**

@@ -34,6 +34,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
@@ -396,10 +397,15 @@ public final class Session {
 
     /** Publishes the messages that {@code source} adds, unless it throws. It runs on the executor, possibly twice. */
     public CompletableFuture<List<BulkPublish.Stored>> publishAll(
-            String topic, Consumer<BulkPublish> source, Optional<Durability> durability, Due due, Executor executor) {
+            String topic,
+            Consumer<BulkPublish> source,
+            Optional<Durability> durability,
+            Due due,
+            Optional<DeduplicationId> id,
+            Executor executor) {
         authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
         requirePublishQuota();
-        return broker.publisher().collect(topic, source, executor).thenCompose(messages -> {
+        return broker.publisher().collect(topic, id, source, executor).thenCompose(messages -> {
             published(topic, messages.count(), messages.sizeInBytes());
             return messages.submit(durability, due, executor);
         });
@@ -432,15 +438,20 @@ public final class Session {
      * that with {@link #requirePublishQuota} or {@link #publishPauseNanos}.
      */
     public CompletableFuture<Published> publishBatch(
-            String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability, Due due) {
+            String topic,
+            OptionalInt partition,
+            RecordBatch batch,
+            Optional<Durability> durability,
+            Due due,
+            Optional<DeduplicationId> id) {
         authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
         published(topic, batch.count(), batch.sizeInBytes());
-        return broker.batchPublisher().publish(topic, partition, batch, durability, due);
+        return broker.batchPublisher().publish(topic, partition, batch, durability, due, id);
     }
 
     public CompletableFuture<Published> publishBatch(
             String topic, OptionalInt partition, RecordBatch batch, Optional<Durability> durability) {
-        return publishBatch(topic, partition, batch, durability, Due.NOW);
+        return publishBatch(topic, partition, batch, durability, Due.NOW, Optional.empty());
     }
 
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
@@ -629,7 +640,12 @@ public final class Session {
 
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
         authorizer.require(Operation.DELETE, Kind.GROUP, group);
-        return groupAccess().whenDeletable(group, () -> change(Operation.DELETE, Resource.group(group), deletion));
+        return groupAccess()
+                .whenTopicsVisible(
+                        Operation.DELETE,
+                        "delete",
+                        group,
+                        () -> change(Operation.DELETE, Resource.group(group), deletion));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.mq.core.command.log.AdvanceLogStartCommand.Advanced;
 import io.mq.core.command.log.AppendCommand.Appended;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.transaction.TransactionResult;
+import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
 import io.mq.core.message.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
@@ -114,6 +115,8 @@ public final class AppliedChecksum implements StatePart {
             return committed.offset();
         } else if (result instanceof Advanced advanced) {
             return advanced.logStart();
+        } else if (result instanceof CommittedBatch batch) {
+            return batch.baseOffset();
         }
         return 0;
     }

@@ -13,6 +13,7 @@ import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.CompactionRules;
 import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffsets;
@@ -26,6 +27,7 @@ import io.mq.core.state.part.StatePart;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.queue.PriorityIndex;
 import io.mq.core.state.store.RetentionHoldState;
 import io.mq.core.state.store.StoreState;
 import io.mq.core.state.table.StateDelta;
@@ -73,6 +75,8 @@ public final class ShardState implements StateMachine {
     private final TopicKeys keys;
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
+    private final PriorityIndex priorities = new PriorityIndex();
+    private final DeduplicationIds deduplicationIds = new DeduplicationIds();
     private final Compactions compactions;
     private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
@@ -103,6 +107,7 @@ public final class ShardState implements StateMachine {
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);
+        logs.usedBy(priorities);
         parts.addAll(List.of(
                 catalog,
                 offsets,
@@ -125,6 +130,8 @@ public final class ShardState implements StateMachine {
                 groupFences,
                 compactions,
                 kafkaGroups,
+                priorities,
+                deduplicationIds,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
@@ -231,6 +238,14 @@ public final class ShardState implements StateMachine {
 
     public DelayIndexes delayIndexes() {
         return delayIndexes;
+    }
+
+    public PriorityIndex priorities() {
+        return priorities;
+    }
+
+    public DeduplicationIds deduplicationIds() {
+        return deduplicationIds;
     }
 
     public Compactions compactions() {

@@ -3,6 +3,7 @@ package io.mq.core.state;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffsets;
@@ -13,6 +14,7 @@ import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndexes;
+import io.mq.core.state.queue.PriorityIndex;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.topic.Placements;
@@ -45,7 +47,9 @@ public final class StateTables {
             Transactors.LAST,
             ConnectionRecords.CLAIMS,
             KafkaGroupState.MEMBERSHIP,
-            Compactions.TABLE);
+            Compactions.TABLE,
+            PriorityIndex.TABLE,
+            DeduplicationIds.PAGES);
 
     private StateTables() {}
 }

@@ -13,6 +13,7 @@ import io.mq.core.message.TopicKey;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.queue.DelayIndex;
+import io.mq.core.state.queue.PriorityRanges;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.storage.SegmentLog;
@@ -264,6 +265,10 @@ public final class StateView {
         return shards.stream()
                 .flatMap(shard -> shard.transactions().findHolder(queue, offset).stream())
                 .findAny();
+    }
+
+    public PriorityRanges priorities(Topic topic, PartitionId partition) {
+        return shards.get(topic.shardOf(partition.partition())).priorities().of(partition);
     }
 
     /** Returns the total heap usage of all backlogs. */

@@ -6,6 +6,7 @@ import static io.mq.core.command.transaction.TransactionStatus.PREPARED;
 import static io.mq.core.command.transaction.TransactionStatus.ROLLED_BACK;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.transaction.DecideCommand;
 import io.mq.core.command.transaction.EncryptPreparedCommand;
 import io.mq.core.command.transaction.ForgetTransactionCommand;
@@ -20,6 +21,9 @@ import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import io.mq.core.state.deduplication.RememberedId;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.transaction.TransactionRow;
@@ -30,7 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Applies the commands of transactions. Nothing can be undone, so each handler runs all its checks first, and then
+ * Applies the commands of transactions, and publishes with a deduplication id. Nothing can be undone, so each handler runs all its checks first, and then
  * makes only changes that cannot be refused.
  */
 final class TransactionHandlers {
@@ -43,6 +47,7 @@ final class TransactionHandlers {
 
     void addTo(CommandHandlers handlers) {
         handlers.on(TransactCommand.class, this::transact)
+                .on(AppendOnceCommand.class, this::appendOnce)
                 .on(PrepareCommand.class, this::prepare)
                 .on(DecideCommand.class, this::decide)
                 .on(ForgetTransactionCommand.class, this::forget)
@@ -165,18 +170,37 @@ final class TransactionHandlers {
     private List<CommittedBatch> commit(TransactionParts parts, long now) throws IOException {
         List<CommittedBatch> committed = new ArrayList<>(parts.batches().size());
         for (BatchPart part : parts.batches()) {
-            RecordBatch batch = part.batch();
-            batch.stampAppendTime(now);
-            long baseOffset = state.logs()
-                    .appendChecked(state.catalog().require(part.log().topicId()), part.log(), batch);
-            if (part.log().isSide()) {
-                state.delayIndexes().add(part.log(), baseOffset, batch.count(), part.dueAt());
-            }
-            committed.add(new CommittedBatch(part.log(), baseOffset, batch.count(), batch.sizeInBytes()));
+            part.batch().stampAppendTime(now);
+            committed.add(append(part));
         }
         parts.acks().forEach(acks -> state.backlogs().commit(acks, now));
         parts.offsets().forEach(part -> state.offsets().commitChecked(part.toCommand(now)));
         return committed;
+    }
+
+    private CommittedBatch appendOnce(AppendOnceCommand command) throws IOException {
+        state.logs().require(command.part().log().main());
+        requireStorable(List.of(command.part()));
+        return append(command.part());
+    }
+
+    private CommittedBatch append(BatchPart part) throws IOException {
+        RecordBatch batch = part.batch();
+        long now = batch.appendTimeMillis();
+        Topic topic = state.catalog().require(part.log().topicId());
+        Optional<RememberedId> first =
+                part.id().flatMap(id -> state.deduplicationIds().find(topic.id(), id.id(), now));
+        if (first.isPresent()) {
+            return CommittedBatch.duplicateOf(first.get().place());
+        }
+        long baseOffset = state.logs().appendChecked(topic, part.log(), batch);
+        if (part.log().isSide()) {
+            state.delayIndexes().add(part.log(), baseOffset, batch.count(), part.dueAt());
+        }
+        part.id()
+                .ifPresent(id ->
+                        state.deduplicationIds().add(RememberedId.of(id, new Place(part.log(), baseOffset), now)));
+        return new CommittedBatch(part.log(), baseOffset, batch.count(), batch.sizeInBytes());
     }
 
     private void store(TransactionRow row) {

@@ -5,12 +5,12 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
+import io.mq.core.message.Sha256;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
 
@@ -153,7 +153,7 @@ public final class SegmentRewrite implements Closeable {
 
     /** Returns the digest of the file. */
     private long verify(long endOffset) throws IOException {
-        MessageDigest digest = newDigest();
+        MessageDigest digest = Sha256.newDigest();
         long next = inputs.get(0).baseOffset();
         for (BatchScanner scanner = new BatchScanner(path, file, 0, written); scanner.hasBatch(); scanner.advance()) {
             RecordBatch batch = RecordBatch.wrap(scanner.batch());
@@ -171,14 +171,6 @@ public final class SegmentRewrite implements Closeable {
                     path, written, "written up to offset %d instead of %d".formatted(next, endOffset));
         }
         return ByteBuffer.wrap(digest.digest()).getLong();
-    }
-
-    private static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
     }
 
     /** Returns whether the new file takes the name of the old one, which a snapshot may then no longer read. */

@@ -8,6 +8,8 @@ public final class GroupChange {
     private GroupRecord.Kind kind;
     private String filter;
     private Integer maxAttempts;
+    private Double rateLimit;
+    private Integer concurrencyLimit;
     private RetryPolicy.AfterLastAttempt afterLastAttempt;
 
     public GroupChange kind(GroupRecord.Kind value) {
@@ -30,6 +32,12 @@ public final class GroupChange {
         return this;
     }
 
+    public GroupChange limits(double rate, int concurrency) {
+        rateLimit = rate;
+        concurrencyLimit = concurrency;
+        return this;
+    }
+
     public GroupSettings.Change build() {
         return new GroupSettings.Change(
                 Optional.ofNullable(kind),
@@ -40,6 +48,8 @@ public final class GroupChange {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.ofNullable(afterLastAttempt),
-                Optional.empty());
+                Optional.empty(),
+                Optional.ofNullable(rateLimit),
+                Optional.ofNullable(concurrencyLimit));
     }
 }

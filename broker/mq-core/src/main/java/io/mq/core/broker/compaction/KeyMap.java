@@ -1,9 +1,9 @@
 package io.mq.core.broker.compaction;
 
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,7 +28,7 @@ final class KeyMap implements AutoCloseable {
     private final MemoryAccount memory;
     private final int slotsMax;
     private final byte[] salt = new byte[16];
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private final long[][] tables = new long[TABLES][0];
     private final int[] sizes = new int[TABLES];
     private long chargedBytes;
@@ -43,14 +43,6 @@ final class KeyMap implements AutoCloseable {
         // One more table exists while a table grows.
         this.slotsMax = (int) Math.max(SLOTS_MIN, memory.limit() / (TABLES + 1) / (SLOT_LONGS * Long.BYTES));
         random.nextBytes(salt);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
-        }
     }
 
     /** Sets a key's offset. Returns false if the key is new and the map is full. */

@@ -61,7 +61,9 @@ public final class Destinations {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(100));
+                Optional.of(100),
+                Optional.empty(),
+                Optional.empty());
         // Fail on an invalid value before anything is created.
         var unused = GroupSettings.DEFAULTS.with(change);
         return change;

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
 /**
@@ -55,15 +54,13 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
 
     /**
-     * Indexed by shard number. An element is true while this node is the coordinator for the groups that map to that
-     * shard. Writes are guarded by {@code this}.
+     * Maps each shard whose groups this node coordinates to the time when it began to. Writes are guarded by {@code this}.
      */
-    private final AtomicReferenceArray<Boolean> isCoordinating;
+    private final Map<Integer, Long> coordinatingSince = new ConcurrentHashMap<>();
 
     public ConsumerAdmission(Shards shards, LongSupplier nanoClock) {
         this.shards = shards;
         this.nanoClock = nanoClock;
-        this.isCoordinating = new AtomicReferenceArray<>(shards.count());
     }
 
     @Override
@@ -89,10 +86,13 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
      * @param name the group name, or the topic name for a consumer without a group
      */
     public Optional<BrokerException> refusalAsCoordinator(String name) {
-        return unless(
-                Boolean.TRUE.equals(
-                        isCoordinating.get(shards.coordinatorShard(name).number())),
-                NOT_LEADING);
+        return unless(coordinatorSinceNanos(name).isPresent(), NOT_LEADING);
+    }
+
+    /** Returns when this node became a group's coordinator, or empty if another node is the coordinator. */
+    public Optional<Long> coordinatorSinceNanos(String name) {
+        return Optional.ofNullable(
+                coordinatingSince.get(shards.coordinatorShard(name).number()));
     }
 
     private static Optional<BrokerException> unless(boolean isServed, String text) {
@@ -130,10 +130,10 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
             leaderlessSince.putIfAbsent(shard.number(), nanoClock.getAsLong());
         }
         if (!shard.leadership().isLeading()) {
-            isCoordinating.set(shard.number(), false);
+            coordinatingSince.remove(shard.number());
             subscriptions.endRedirected();
         } else if (shards.count() == 1) {
-            isCoordinating.set(shard.number(), true);
+            open(shard, null);
         } else {
             // This node has become a group coordinator. Catch up with all shards before accepting consumers, because
             // this node's replicas of the other shards may still lack the groups' latest offset commits.
@@ -147,6 +147,8 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         if (failure != null) {
             LOG.log(Level.INFO, "Serving consumers although not all shards have responded: {0}", failure.toString());
         }
-        isCoordinating.set(shard.number(), shard.leadership().isLeading());
+        if (shard.leadership().isLeading()) {
+            coordinatingSince.putIfAbsent(shard.number(), nanoClock.getAsLong());
+        }
     }
 }

@@ -10,11 +10,15 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.Queues;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,8 @@ import java.util.stream.Stream;
  * <p>Thread-safe and non-blocking.
  */
 public final class GroupConfigurer {
+    private static final Logger LOG = System.getLogger(GroupConfigurer.class.getName());
+
     private static final int TOPICS_PER_CALL_MAX = 1000;
 
     private final Shards shards;
@@ -81,6 +87,34 @@ public final class GroupConfigurer {
         });
     }
 
+    /** Stops the deliveries to an existing group, for a duration or until {@link #resume}. */
+    public CompletableFuture<GroupPause> pause(String group, Optional<Duration> duration) {
+        GroupPause pause = GroupPause.starting(clock.millis(), duration);
+        return setPause(group, Optional.of(pause)).thenApply(done -> pause);
+    }
+
+    public CompletableFuture<Void> resume(String group) {
+        return setPause(group, Optional.empty());
+    }
+
+    private CompletableFuture<Void> setPause(String group, Optional<GroupPause> pause) {
+        CompletableFuture<GroupSettings> stored = configure(group, (before, exists) -> {
+            if (!exists) {
+                throw Groups.notFound(group);
+            }
+            if (pause.isPresent()) {
+                // Kafka's fetch requests name no group, so the broker could not hold them back.
+                subscriptions.kafkaMembers().requireNone(group, "pause the group");
+            }
+            return before.withPause(pause);
+        });
+        return stored.thenRun(() -> LOG.log(
+                Level.INFO,
+                "Consumer group ''{0}'' is {1}",
+                group,
+                pause.map(GroupPause::describe).orElse("resumed")));
+    }
+
     /** Stores the oldest offset for each partition in which the group has none. */
     CompletableFuture<Void> begin(String group, List<Topic> topics) {
         CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
@@ -96,7 +130,8 @@ public final class GroupConfigurer {
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
             }
-            if (!after.isQueue() && !after.equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) {
+            if (!after.isQueue()
+                    && !after.withPause(Optional.empty()).equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) {
                 throw Queues.logGroup(group);
             }
             if (after.isQueue() && subscriptions.hasMembers(group)) {

@@ -1,6 +1,7 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupProblems;
@@ -46,6 +47,11 @@ public record GroupDescription(
 
     Set<String> topicsWithMembers() {
         return members.stream().map(MemberDescription::topic).collect(Collectors.toSet());
+    }
+
+    /** Returns the pause that was in effect when the group was described. */
+    public Optional<GroupPause> pause() {
+        return settings.limits().pause();
     }
 
     public GroupRecord.Kind kind() {

@@ -16,6 +16,7 @@ import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -271,12 +272,13 @@ public final class Groups {
         List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
         statistics.forEach(queue -> problems.addAll(queue.pauses()));
         topics.forEach(topic -> state.topic(topic).ifPresent(t -> problems.addAll(queues.damage(group, t))));
+        GroupSettings settings = state.settings(group);
         GroupDescription description = new GroupDescription(
                 group,
                 members,
                 partitions,
                 problems,
-                state.settings(group),
+                settings.withPause(settings.limits().activePause(clock)),
                 record.map(GroupRecord::createdAt),
                 statistics,
                 List.of());
@@ -384,7 +386,7 @@ public final class Groups {
         }
     }
 
-    private static BrokerException notFound(String group) {
+    static BrokerException notFound(String group) {
         return BrokerException.of(
                 Reason.GROUP_NOT_FOUND,
                 "consumer group '%s' has no committed offsets and no members"

@@ -166,6 +166,7 @@ public final class KafkaGroups {
      */
     public void admit(String group, String id, KafkaMembers.Identity identity, long sentBytes, Duration session) {
         requireLogGroup(group);
+        requireNotPaused(group);
         if (!members().hasMembers(group)) {
             limiter.requireCapacityFor(group);
         }
@@ -207,6 +208,13 @@ public final class KafkaGroups {
         limiter.requireValidName(group);
         if (!isLogGroup(group)) {
             throw unusable(group, "is a queue group or has a filter; use another group for Kafka clients");
+        }
+    }
+
+    /** Refuses Kafka's members, because their fetch requests name no group and would ignore the pause. */
+    private void requireNotPaused(String group) {
+        if (shards.state().settings(group).limits().activePause(clock).isPresent()) {
+            throw unusable(group, "is paused, which Kafka clients do not support; resume it first");
         }
     }
 

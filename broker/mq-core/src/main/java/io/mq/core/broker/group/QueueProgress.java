@@ -148,7 +148,7 @@ final class QueueProgress implements StallDetector.Progress {
                 return suspect(Cause.KEY_BLOCKED, Status.BLOCKED, item -> true);
             }
             // Unread messages count as ready, so a group whose filter drops them all may always seem to have some.
-            if (!hasMembers || mark().dropped > mark.dropped) {
+            if (!hasMembers || mark().dropped > mark.dropped || dispatchers.isThrottled(group.group())) {
                 return Optional.empty();
             }
             Cause cause = whyNotLeased();

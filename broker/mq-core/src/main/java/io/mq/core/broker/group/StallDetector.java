@@ -74,6 +74,7 @@ public final class StallDetector {
     /** Records the group's progress, and returns at most one stall per topic. */
     List<Stall> check(GroupDescription group) {
         if (group.lag() == 0
+                || group.pause().isPresent()
                 || !shards.coordinatorShard(group.group()).leadership().isLeading()) {
             forget(group.group());
             return List.of();

@@ -202,6 +202,7 @@ public final class BrokerMaintenance {
         repeat(scheduler, "group cleanup", MINUTE, registry::sweep);
         repeat(scheduler, "feature level check", SECOND, levels::step);
         repeat(scheduler, "encryption check", TICK, encryption::step);
+        repeat(scheduler, "check of paused groups", TICK, subscriptions::reviewPauses);
         repeat(scheduler, "stall check", TICK, subscriptions::endStalled);
         repeat(scheduler, "check for members that did not rejoin", TICK, subscriptions::endWaits);
         repeat(scheduler, "rate sampling", SECOND, this::sampleRates);

@@ -10,12 +10,22 @@ public final class TopicCounters {
     private final LongAdder deliveredMessages = new LongAdder();
     private final LongAdder deliveredBytes = new LongAdder();
     private final LongAdder unreadableMessages = new LongAdder();
+    private final LongAdder duplicates = new LongAdder();
     private final Rate publishRate = new Rate();
     private final Rate deliveryRate = new Rate();
 
     public void published(int messages, int bytes) {
         publishedMessages.add(messages);
         publishedBytes.add(bytes);
+    }
+
+    public void deduplicated() {
+        duplicates.increment();
+    }
+
+    /** Returns the number of publishes that stored nothing, because they repeated a deduplication id. */
+    public long duplicates() {
+        return duplicates.sum();
     }
 
     void delivered(int messages, long bytes) {

@@ -3,20 +3,25 @@ package io.mq.core.broker.publish;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.transaction.DecideCommand;
 import io.mq.core.command.transaction.TransactCommand;
+import io.mq.core.command.transaction.TransactionParts.BatchPart;
 import io.mq.core.command.transaction.TransactionResult;
+import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -40,6 +45,7 @@ public final class Appender {
 
     private final Shards shards;
     private final StateMemory queueMemory;
+    private final Deduplicator deduplicator;
     private final BatchEncryptor encryptor;
     private final Durability strongest;
     private final DiskSpace diskSpace;
@@ -52,6 +58,7 @@ public final class Appender {
     public Appender(
             Shards shards,
             StateMemory queueMemory,
+            Deduplicator deduplicator,
             BatchEncryptor encryptor,
             Durability strongest,
             DiskSpace diskSpace,
@@ -61,6 +68,7 @@ public final class Appender {
             LongSupplier nanoClock) {
         this.shards = shards;
         this.queueMemory = queueMemory;
+        this.deduplicator = deduplicator;
         this.encryptor = encryptor;
         this.strongest = strongest;
         this.diskSpace = diskSpace;
@@ -76,12 +84,23 @@ public final class Appender {
      * @throws BrokerException {@link Reason#DISK_FULL} or {@link Reason#DURABILITY_NOT_AVAILABLE}
      */
     public void requireAvailable(Optional<Durability> durability) {
+        requireAvailable(durability, Optional.empty());
+    }
+
+    /** With a deduplication id, the disk is checked later, because a repeat needs no space. */
+    void requireAvailable(Optional<Durability> durability, Optional<DeduplicationId> id) {
         if (durability.isPresent() && durability.get().compareTo(strongest) > 0) {
             throw BrokerException.of(
                     Reason.DURABILITY_NOT_AVAILABLE,
                     "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
         }
-        diskSpace.requireSpace();
+        if (id.isEmpty()) {
+            diskSpace.requireSpace();
+        }
+    }
+
+    public Deduplicator deduplicator() {
+        return deduplicator;
     }
 
     public boolean isDiskFull() {
@@ -92,7 +111,27 @@ public final class Appender {
      * Submits a validated batch to the journal. The future completes when the batch is durable and visible to readers.
      * If the batch is scheduled for later, the future waits only until the batch is durable.
      */
-    CompletableFuture<Published> append(Topic topic, PartitionId partition, RecordBatch batch, Due due) {
+    CompletableFuture<Published> append(
+            Topic topic, PartitionId partition, RecordBatch batch, Due due, Optional<DeduplicationId> id) {
+        if (id.isEmpty()) {
+            return submit(topic, partition, batch, due, id);
+        }
+        return deduplicator
+                .findDurable(topic, partition, id.get(), batch.sizeInBytes())
+                .thenCompose(first -> {
+                    if (first.isPresent()) {
+                        counters.of(topic).deduplicated();
+                        return CompletableFuture.completedFuture(
+                                published(topic, first.get(), Instant.ofEpochMilli(clock.millis()), true));
+                    }
+                    diskSpace.requireSpace();
+                    deduplicator.requireRoom(topic);
+                    return submit(topic, partition, batch, due, id);
+                });
+    }
+
+    private CompletableFuture<Published> submit(
+            Topic topic, PartitionId partition, RecordBatch batch, Due due, Optional<DeduplicationId> id) {
         long startNanos = nanoClock.getAsLong();
         // Use millisecond precision, as storage does, so that the producer and all readers see the same timestamp.
         Instant now = Instant.ofEpochMilli(clock.millis());
@@ -105,6 +144,17 @@ public final class Appender {
         PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
         RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
         Journal journal = shards.of(topic, partition.partition()).journal();
+        if (id.isPresent()) {
+            BatchPart part = new BatchPart(
+                    log,
+                    now.plus(delay).toEpochMilli(),
+                    stored,
+                    Optional.of(id.get().in(topic)));
+            return journal.submit(new AppendOnceCommand(part)).thenApply(result -> {
+                count(result, startNanos);
+                return published(topic, result.place(), now, result.isDuplicate());
+            });
+        }
         CompletableFuture<AppendCommand.Appended> appending = delay.isZero()
                 ? journal.submit(new AppendCommand(log, stored))
                 : journal.submit(new ScheduleCommand(log, now.plus(delay).toEpochMilli(), stored))
@@ -114,24 +164,20 @@ public final class Appender {
                 counters.of(topic).published(count, size);
                 listener.published(count, size, nanoClock.getAsLong() - startNanos);
             }
-            return log.isSide()
-                    ? new Published(
-                            topic.name(),
-                            partition,
-                            Published.NO_OFFSET,
-                            now,
-                            strongest,
-                            false,
-                            Optional.of(ScheduleId.of(new Place(log, appended.baseOffset()))))
-                    : new Published(
-                            topic.name(),
-                            partition,
-                            appended.baseOffset(),
-                            now,
-                            strongest,
-                            appended.isDuplicate(),
-                            Optional.empty());
+            return published(topic, new Place(log, appended.baseOffset()), now, appended.isDuplicate());
         });
+    }
+
+    private Published published(Topic topic, Place first, Instant now, boolean isDuplicate) {
+        boolean isScheduled = first.log().isSide();
+        return new Published(
+                topic.name(),
+                first.log().main(),
+                isScheduled ? Published.NO_OFFSET : first.offset(),
+                now,
+                strongest,
+                isDuplicate,
+                isScheduled ? Optional.of(ScheduleId.of(first)) : Optional.empty());
     }
 
     /** Commits a transaction whose batches are {@linkplain #storable storable}, and counts them as published. */
@@ -156,14 +202,20 @@ public final class Appender {
     private CompletableFuture<TransactionResult> submitAndCount(Shard shard, Command<TransactionResult> command) {
         long startNanos = nanoClock.getAsLong();
         return shard.journal().submit(command).thenApply(result -> {
-            for (TransactionResult.CommittedBatch batch : result.batches()) {
-                shards.state()
-                        .topic(batch.log().topicId())
-                        .ifPresent(topic -> counters.of(topic).published(batch.count(), batch.bytes()));
-                listener.published(batch.count(), batch.bytes(), nanoClock.getAsLong() - startNanos);
-            }
+            result.batches().forEach(batch -> count(batch, startNanos));
             return result;
         });
+    }
+
+    private void count(CommittedBatch batch, long startNanos) {
+        Optional<TopicCounters> ofTopic =
+                shards.state().topic(batch.log().topicId()).map(counters::of);
+        if (batch.isDuplicate()) {
+            ofTopic.ifPresent(TopicCounters::deduplicated);
+            return;
+        }
+        ofTopic.ifPresent(topic -> topic.published(batch.count(), batch.bytes()));
+        listener.published(batch.count(), batch.bytes(), nanoClock.getAsLong() - startNanos);
     }
 
     /**
@@ -190,9 +242,9 @@ public final class Appender {
     }
 
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
-        if (batch.declaresCreateTimes() && !shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
-            // Such records can arrive unnoticed in a compressed batch, and the broker may then copy them.
-            batch.omitCreateTimes();
+        if (!shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
+            // Nodes of older releases store no bounds, and all replicas must store the same bytes.
+            batch.omitBounds();
         }
         batch.stampAppendTime(nowMillis);
         RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);

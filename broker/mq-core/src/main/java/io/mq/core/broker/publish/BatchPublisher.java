@@ -2,7 +2,6 @@ package io.mq.core.broker.publish;
 
 import io.mq.batch.Compression;
 import io.mq.batch.InvalidBatchException;
-import io.mq.batch.Partitioner;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.RegionBuffers;
@@ -15,6 +14,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
@@ -45,7 +45,7 @@ public final class BatchPublisher {
     private final ProducerOpener opener;
     private final Appender appender;
     private final Limits limits;
-    private final Partitioner partitioner = new Partitioner();
+    private final PartitionChooser partitioner = new PartitionChooser();
     private final RegionBuffers regionBuffers = new RegionBuffers();
 
     public BatchPublisher(Shards shards, Appender appender, Limits limits, InstantSource clock) {
@@ -98,6 +98,21 @@ public final class BatchPublisher {
     /** Publishes a batch atomically, either now or at the time given by {@code due}. */
     public CompletableFuture<Published> publish(
             String topicName, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
+        return publish(topicName, wanted, batch, durability, due, Optional.empty());
+    }
+
+    /** Publishes a batch unless its deduplication id is a repeat. */
+    public CompletableFuture<Published> publish(
+            String topicName,
+            OptionalInt wanted,
+            RecordBatch batch,
+            Optional<Durability> durability,
+            Due due,
+            Optional<DeduplicationId> id) {
+        if (batch.producerId() != 0 && id.isPresent()) {
+            throw Bounds.invalid(
+                    "batch", "must have no producer_id together with a deduplication_id; use only one of them");
+        }
         if (batch.producerId() != 0 && KafkaSequences.isMarked(batch.producerEpoch())) {
             throw BrokerException.of(
                     Reason.PRODUCER_FENCED,
@@ -110,7 +125,7 @@ public final class BatchPublisher {
                     "must have no producer_id if it is scheduled: sequence numbers are tied to a partition's offsets");
         }
         return shards.withPartition(
-                topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due));
+                topicName, wanted.orElse(0), topic -> publish(topic, wanted, batch, durability, due, id));
     }
 
     /**
@@ -124,18 +139,23 @@ public final class BatchPublisher {
             ProducerOpener.requireCapacityFor(batch.producerId(), shard, limits.producersMax());
             batch.stampProducer(batch.producerId(), KafkaSequences.mark(batch.producerEpoch()), batch.baseSequence());
         }
-        return publish(topic, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW);
+        return publish(topic, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW, Optional.empty());
     }
 
     private CompletableFuture<Published> publish(
-            Topic topic, OptionalInt wanted, RecordBatch batch, Optional<Durability> durability, Due due) {
-        appender.requireAvailable(durability);
+            Topic topic,
+            OptionalInt wanted,
+            RecordBatch batch,
+            Optional<Durability> durability,
+            Due due,
+            Optional<DeduplicationId> id) {
+        appender.requireAvailable(durability, id);
         requireValid(topic, batch);
-        PartitionId partition = partition(topic, wanted, batch);
+        PartitionId partition = partition(topic, wanted, batch, id);
         if (batch.producerId() != 0) {
             requireCapacityFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
         }
-        return appender.append(topic, partition, batch, due);
+        return appender.append(topic, partition, batch, due, id);
     }
 
     /** @throws BrokerException {@link Reason#INVALID_BATCH} if the topic does not accept the batch */
@@ -199,7 +219,7 @@ public final class BatchPublisher {
         return BrokerException.of(Reason.INVALID_BATCH, text, Map.of("field", "batch"));
     }
 
-    private PartitionId partition(Topic topic, OptionalInt wanted, RecordBatch batch) {
+    private PartitionId partition(Topic topic, OptionalInt wanted, RecordBatch batch, Optional<DeduplicationId> id) {
         if (wanted.isPresent()) {
             return Catalog.require(topic, wanted.getAsInt());
         }
@@ -210,7 +230,7 @@ public final class BatchPublisher {
                     Map.of("field", "partition"));
         }
         requireMayChoosePartition(topic);
-        return topic.partition(partitioner.choose(Optional.empty(), topic.partitions()));
+        return topic.partition(partitioner.choose(topic, Optional.empty(), id));
     }
 
     private void requireCapacityFor(long producerId, PartitionId partition, Shard shard) {

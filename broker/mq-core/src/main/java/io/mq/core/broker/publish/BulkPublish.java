@@ -2,12 +2,12 @@ package io.mq.core.broker.publish;
 
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
-import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.Topic;
 import io.mq.core.state.topic.Catalog;
@@ -45,9 +45,10 @@ public final class BulkPublish {
 
     private final Publisher publisher;
     private final Appender appender;
-    private final Partitioner partitioner;
+    private final PartitionChooser partitioner;
     private final Topic topic;
     private final int batchBytesMax;
+    private final Optional<DeduplicationId> id;
 
     /** The messages without a key share a partition, so that they stay in order and are stored atomically. */
     private final int keylessPartition;
@@ -56,13 +57,20 @@ public final class BulkPublish {
     private final IntStream.Builder partitionOfEach = IntStream.builder();
     private int count;
 
-    BulkPublish(Publisher publisher, Appender appender, Partitioner partitioner, Topic topic, int batchBytesMax) {
+    BulkPublish(
+            Publisher publisher,
+            Appender appender,
+            PartitionChooser partitioner,
+            Topic topic,
+            int batchBytesMax,
+            Optional<DeduplicationId> id) {
         this.publisher = publisher;
         this.appender = appender;
         this.partitioner = partitioner;
         this.topic = topic;
+        this.id = id;
         this.batchBytesMax = Math.min(batchBytesMax, BATCH_BYTES_MAX);
-        this.keylessPartition = partitioner.choose(Optional.empty(), topic.partitions());
+        this.keylessPartition = partitioner.choose(topic, Optional.empty(), id);
     }
 
     /** @throws BrokerException if the partition does not exist, or the message exceeds a limit */
@@ -87,7 +95,7 @@ public final class BulkPublish {
         if (wanted.isPresent()) {
             return Catalog.require(topic, wanted.getAsInt()).partition();
         }
-        return record.key().isEmpty() ? keylessPartition : partitioner.choose(record.key(), topic.partitions());
+        return record.key().isEmpty() ? keylessPartition : partitioner.choose(topic, record.key(), id);
     }
 
     private static BrokerException tooLarge(String limit, int max) {
@@ -110,13 +118,17 @@ public final class BulkPublish {
      * {@link BulkFailure} describes if any of them has failed.
      */
     public CompletableFuture<List<Stored>> submit(Optional<Durability> durability, Due due, Executor executor) {
-        appender.requireAvailable(durability);
+        appender.requireAvailable(durability, id);
+        boolean isOneBatch = batches.size() == 1;
         Map<Integer, BrokerException> failures = new ConcurrentHashMap<>();
         List<CompletableFuture<Stored>> appends = new ArrayList<>();
         // Building copies the messages, so drop each builder before building the next batch.
         while (!batches.isEmpty()) {
             int partition = batches.firstKey();
-            appends.add(append(partition, batches.remove(partition).build(), due)
+            // Each part has its own id, so that a repeat stores the parts that have failed.
+            Optional<DeduplicationId> partId =
+                    isOneBatch ? id : id.map(whole -> whole.ofPart(partition, topic.partitions()));
+            appends.add(append(partition, batches.remove(partition).build(), due, partId)
                     .exceptionally(failure -> {
                         failures.put(partition, Failures.toBrokerException(failure, "the messages cannot be stored"));
                         return null;
@@ -133,10 +145,11 @@ public final class BulkPublish {
                         executor);
     }
 
-    private CompletableFuture<Stored> append(int partition, RecordBatch batch, Due due) {
+    private CompletableFuture<Stored> append(
+            int partition, RecordBatch batch, Due due, Optional<DeduplicationId> partId) {
         int messages = batch.count();
         try {
-            return appender.append(topic, topic.partition(partition), batch, due)
+            return appender.append(topic, topic.partition(partition), batch, due, partId)
                     .thenApply(first -> new Stored(first, messages));
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);

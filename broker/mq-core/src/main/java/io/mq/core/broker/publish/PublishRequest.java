@@ -1,6 +1,7 @@
 package io.mq.core.broker.publish;
 
 import io.mq.batch.Record;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -18,7 +19,17 @@ public record PublishRequest(
         Record record,
         boolean isDeadLetter,
         Optional<Durability> durability,
-        Due due) {
+        Due due,
+        Optional<DeduplicationId> deduplicationId) {
+    public PublishRequest(
+            String topic,
+            OptionalInt partition,
+            Record record,
+            boolean isDeadLetter,
+            Optional<Durability> durability,
+            Due due) {
+        this(topic, partition, record, isDeadLetter, durability, due, Optional.empty());
+    }
 
     public PublishRequest(
             String topic, OptionalInt partition, Record record, boolean isDeadLetter, Optional<Durability> durability) {

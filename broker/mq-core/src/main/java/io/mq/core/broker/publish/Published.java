@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param offset the offset of the first message; the other messages have consecutive offsets
  * @param appendTime when this request was accepted; for a duplicate, this is not the original append time
  * @param durability the kind of failure that the messages survive
- * @param isDuplicate whether the producer had already sent this batch, so that it was not stored again
+ * @param isDuplicate whether the request repeated a sequence number or a deduplication id, so that nothing was stored
  * @param scheduleId the schedule id of the first message, if the messages are scheduled for later
  */
 public record Published(

@@ -1,6 +1,5 @@
 package io.mq.core.broker.publish;
 
-import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
@@ -12,7 +11,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.JournalErrors;
-import io.mq.core.message.Due;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
@@ -21,6 +20,7 @@ import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,7 +38,7 @@ public final class Publisher {
     private final Shards shards;
     private final Appender appender;
     private final Limits limits;
-    private final Partitioner partitioner = new Partitioner();
+    private final PartitionChooser partitioner = new PartitionChooser();
 
     public Publisher(Topics topics, Shards shards, Appender appender, Limits limits) {
         this.topics = topics;
@@ -58,14 +58,13 @@ public final class Publisher {
     }
 
     private CompletableFuture<Published> publish(Topic topic, PublishRequest request) {
-        appender.requireAvailable(request.durability());
+        appender.requireAvailable(request.durability(), request.deduplicationId());
         if (request.isDeadLetter()) {
             requireStorable(topic, request.record());
-            return topics.createDeadLetterTopic(topic)
-                    .thenCompose(dlq -> append(dlq, OptionalInt.of(0), request.record(), request.due()));
+            return topics.createDeadLetterTopic(topic).thenCompose(dlq -> append(dlq, OptionalInt.of(0), request));
         }
         requireWithinLimits(topic, request.record());
-        return append(topic, request.partition(), request.record(), request.due());
+        return append(topic, request.partition(), request);
     }
 
     /**
@@ -73,10 +72,12 @@ public final class Publisher {
      *
      * @param source adds the messages. It runs again if it names a partition that this node may not know yet.
      */
-    public CompletableFuture<BulkPublish> collect(String topicName, Consumer<BulkPublish> source, Executor executor) {
+    public CompletableFuture<BulkPublish> collect(
+            String topicName, Optional<DeduplicationId> id, Consumer<BulkPublish> source, Executor executor) {
         Function<Topic, CompletableFuture<BulkPublish>> attempt = topic -> CompletableFuture.supplyAsync(
                 () -> {
-                    BulkPublish messages = new BulkPublish(this, appender, partitioner, topic, limits.batchBytesMax());
+                    BulkPublish messages =
+                            new BulkPublish(this, appender, partitioner, topic, limits.batchBytesMax(), id);
                     source.accept(messages);
                     return messages;
                 },
@@ -105,6 +106,10 @@ public final class Publisher {
     /** Cancels those of the messages that are still scheduled, and returns their number. */
     public CompletableFuture<Integer> cancelAll(String topicName, List<Place> messages) {
         return shards.withTopic(topicName, topic -> new ScheduleCanceller(shards, topic).cancel(messages));
+    }
+
+    public Deduplicator deduplicator() {
+        return appender.deduplicator();
     }
 
     /** @throws BrokerException if the topic does not accept the message */
@@ -168,10 +173,12 @@ public final class Publisher {
         }
     }
 
-    private CompletableFuture<Published> append(Topic topic, OptionalInt wanted, Record record, Due due) {
+    private CompletableFuture<Published> append(Topic topic, OptionalInt wanted, PublishRequest request) {
+        Record record = request.record();
         PartitionId partition = wanted.isPresent()
                 ? Catalog.require(topic, wanted.getAsInt())
-                : topic.partition(partitioner.choose(record.key(), topic.partitions()));
-        return appender.append(topic, partition, RecordBatch.of(List.of(record)), due);
+                : topic.partition(partitioner.choose(topic, record.key(), request.deduplicationId()));
+        return appender.append(
+                topic, partition, RecordBatch.of(List.of(record)), request.due(), request.deduplicationId());
     }
 }

@@ -86,6 +86,8 @@ public final class MetadataMemory {
         for (ShardState shard : shards) {
             bytes += shard.offsets().heapBytes()
                     + shard.kafkaGroups().heapBytes()
+                    + shard.priorities().heapBytes()
+                    + shard.deduplicationIds().heapBytes()
                     + shard.access().policy().heapBytes()
                     + shard.connections()
                             .all()

@@ -21,8 +21,9 @@ record TransactionPlan(int coordinator, Map<Integer, TransactionParts> parts, Li
     /**
      * @param index the position in {@link TransactionRequest#publishes}
      * @param position the position among the shard's batches
+     * @param earlier where another shard has a message with the batch's deduplication id. The batch is then in no part.
      */
-    record PlannedBatch(int index, int shard, int position) {}
+    record PlannedBatch(int index, int shard, int position, Optional<Place> earlier) {}
 
     List<Integer> participants() {
         return parts.size() == 1
@@ -40,15 +41,16 @@ record TransactionPlan(int coordinator, Map<Integer, TransactionParts> parts, Li
                             != parts.get(planned.shard).batches().size()) {
                 return List.of();
             }
-            TransactionResult.CommittedBatch batch = result.batches().get(planned.position);
+            TransactionResult.CommittedBatch batch = planned.earlier
+                    .map(TransactionResult.CommittedBatch::duplicateOf)
+                    .orElseGet(() -> result.batches().get(planned.position));
             boolean isScheduled = batch.log().isSide();
             stored.add(new TransactionReceipt.Stored(
                     planned.index,
                     batch.log().main().partition(),
                     isScheduled ? Published.NO_OFFSET : batch.baseOffset(),
-                    isScheduled
-                            ? Optional.of(ScheduleId.of(new Place(batch.log(), batch.baseOffset())))
-                            : Optional.empty()));
+                    isScheduled ? Optional.of(ScheduleId.of(batch.place())) : Optional.empty(),
+                    batch.isDuplicate()));
         }
         return stored;
     }

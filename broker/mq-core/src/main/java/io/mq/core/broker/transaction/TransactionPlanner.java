@@ -1,10 +1,10 @@
 package io.mq.core.broker.transaction;
 
-import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.BatchPublisher;
+import io.mq.core.broker.publish.PartitionChooser;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.transaction.TransactionPlan.PlannedBatch;
@@ -20,7 +20,9 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
@@ -54,7 +56,7 @@ public final class TransactionPlanner {
     private final BatchPublisher batchPublisher;
     private final Appender appender;
     private final StateMemory queueMemory;
-    private final Partitioner partitioner = new Partitioner();
+    private final PartitionChooser partitioner = new PartitionChooser();
 
     public TransactionPlanner(
             Shards shards,
@@ -75,7 +77,14 @@ public final class TransactionPlanner {
         // A client drops a reply whose destination is reported missing, so even a leader must confirm that report.
         boolean mustConfirm = shards.count() > 1
                 || request.publishes().stream().anyMatch(each -> Claim.isTemporaryName(each.topic()));
-        return mustConfirm && !isKnown(request);
+        return mustConfirm && (!isKnown(request) || request.publishes().stream().anyMatch(this::mayRepeatInOtherShard));
+    }
+
+    private boolean mayRepeatInOtherShard(Publish publish) {
+        return publish.deduplicationId().isPresent()
+                && state.topic(publish.topic())
+                        .filter(topic -> topic.shards() > 1 && topic.partitions() > 1)
+                        .isPresent();
     }
 
     private boolean isKnown(TransactionRequest request) {
@@ -106,7 +115,8 @@ public final class TransactionPlanner {
     }
 
     private Map<PartitionId, RecordBatch> batchesOf(Topic topic, Publish publish) {
-        int unkeyed = publish.partition().orElseGet(() -> partitioner.choose(Optional.empty(), topic.partitions()));
+        int unkeyed = publish.partition()
+                .orElseGet(() -> partitioner.choose(topic, Optional.empty(), publish.deduplicationId()));
         PartitionId partition = Catalog.require(topic, unkeyed);
         if (publish.batch().isPresent()) {
             batchPublisher.requireValid(topic, publish.batch().get());
@@ -119,9 +129,15 @@ public final class TransactionPlanner {
         for (Record record : publish.records()) {
             publisher.requireWithinLimits(topic, record);
             boolean isByKey = publish.partition().isEmpty() && record.key().isPresent();
-            PartitionId target =
-                    isByKey ? topic.partition(partitioner.choose(record.key(), topic.partitions())) : partition;
+            PartitionId target = isByKey
+                    ? topic.partition(partitioner.choose(topic, record.key(), publish.deduplicationId()))
+                    : partition;
             records.computeIfAbsent(target, any -> new ArrayList<>()).add(record);
+        }
+        if (records.size() > 1 && publish.deduplicationId().isPresent()) {
+            throw Bounds.invalid(
+                    "deduplication_id",
+                    "must belong to messages for one partition; give each message its own entry in publishes");
         }
         Map<PartitionId, RecordBatch> batches = new TreeMap<>();
         records.forEach((target, some) -> batches.put(target, RecordBatch.of(some)));
@@ -192,6 +208,12 @@ public final class TransactionPlanner {
                 // Only the coordinator recognizes a retry, so it must not depend on round-robin or the partition count.
                 byShard.put(topic.shardOf(0), new ShardDraft());
             }
+            Optional<DeduplicationId> id = publish.deduplicationId();
+            Optional<Place> earlier =
+                    id.flatMap(present -> appender.deduplicator().find(topic, present));
+            if (id.isPresent() && earlier.isEmpty()) {
+                appender.deduplicator().requireRoom(topic);
+            }
             batchesOf(topic, publish).forEach((partition, batch) -> {
                 // Validation decompresses on the caller's event loop, so the size limit must bound that work too.
                 boolean isDecompressed = BatchPublisher.decompresses(topic);
@@ -199,8 +221,17 @@ public final class TransactionPlanner {
                 PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
                 int shard = topic.shardOf(partition.partition());
                 List<BatchPart> parts = shard(shard).batches;
-                batches.add(new PlannedBatch(index, shard, parts.size()));
-                parts.add(new BatchPart(log, now.plus(delay).toEpochMilli(), appender.storable(topic, log, batch)));
+                // The batch's own shard recognizes a repeat at the commit, but knows nothing of the other shards.
+                Optional<Place> elsewhere =
+                        earlier.filter(first -> topic.shardOf(first.log().main().partition()) != shard);
+                batches.add(new PlannedBatch(index, shard, parts.size(), elsewhere));
+                if (elsewhere.isEmpty()) {
+                    parts.add(new BatchPart(
+                            log,
+                            now.plus(delay).toEpochMilli(),
+                            appender.storable(topic, log, batch),
+                            id.map(present -> present.in(topic))));
+                }
             });
         }
 

@@ -17,6 +17,7 @@ public record TransactionReceipt(boolean isDuplicate, List<Stored> stored, Insta
      *
      * @param index the position in {@link TransactionRequest#publishes}
      * @param baseOffset -1 for scheduled messages
+     * @param isDuplicate whether the position is that of an earlier publish with the same deduplication id
      */
-    public record Stored(int index, int partition, long baseOffset, Optional<String> scheduleId) {}
+    public record Stored(int index, int partition, long baseOffset, Optional<String> scheduleId, boolean isDuplicate) {}
 }

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,16 @@ public record TransactionRequest(
      * @param partition empty to choose by key or round-robin
      */
     public record Publish(
-            String topic, OptionalInt partition, List<Record> records, Optional<RecordBatch> batch, Due due) {
+            String topic,
+            OptionalInt partition,
+            List<Record> records,
+            Optional<RecordBatch> batch,
+            Due due,
+            Optional<DeduplicationId> deduplicationId) {
+        public Publish(
+                String topic, OptionalInt partition, List<Record> records, Optional<RecordBatch> batch, Due due) {
+            this(topic, partition, records, batch, due, Optional.empty());
+        }
 
         public Publish {
             if (records.isEmpty() == batch.isEmpty()) {

@@ -10,6 +10,8 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.deduplication.AppendOnceCommand;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
@@ -34,6 +36,7 @@ import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
@@ -92,10 +95,13 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case COMMIT_IN_GENERATION -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration);
             case PUT_GROUP_RECORD -> fixed(PutGroupRecordCommand.class, PutGroupRecordCommand::read);
             case DELETE_GROUP_RECORD -> fixed(DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read);
-            case CONFIGURE_GROUP, CONFIGURE_STRICT_GROUP ->
+            case CONFIGURE_GROUP, CONFIGURE_STRICT_GROUP, CONFIGURE_LIMITED_GROUP ->
                 packed(ConfigureGroupCommand.class, ConfigureGroupCommand::unpack);
             case LEASE -> packed(LeaseCommand.class, LeaseCommand::unpack);
             case LEASE_CHOSEN -> packed(LeaseCommand.class, LeaseCommand::unpackWithChoices);
+            case ADMIT_EARLY -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpack);
+            case APPEND_ONCE -> packed(AppendOnceCommand.class, AppendOnceCommand::unpack);
+            case EXPIRE_DEDUPLICATION_IDS -> packed(ExpireIdsCommand.class, ExpireIdsCommand::unpack);
             case SETTLE -> packed(SettleCommand.class, SettleCommand::unpack);
             case COPY_MESSAGES -> packed(CopyMessagesCommand.class, CopyMessagesCommand::unpack);
             case REDRIVE -> packed(RedriveCommand.class, RedriveCommand::unpack);
@@ -108,8 +114,8 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case CUT -> packed(CutCommand.class, CutCommand::unpack);
             case RESUME_RETENTION -> packed(ResumeRetentionCommand.class, in -> new ResumeRetentionCommand());
             case ADD_TIERED_SEGMENT -> packed(AddTieredSegmentCommand.class, AddTieredSegmentCommand::unpack);
-            case TRANSACT -> packed(TransactCommand.class, TransactCommand::unpack);
-            case PREPARE -> packed(PrepareCommand.class, PrepareCommand::unpack);
+            case TRANSACT, TRANSACT_WITH_IDS -> packed(TransactCommand.class, TransactCommand::unpack);
+            case PREPARE, PREPARE_WITH_IDS -> packed(PrepareCommand.class, PrepareCommand::unpack);
             case DECIDE -> packed(DecideCommand.class, DecideCommand::unpack);
             case ABORT -> packed(AbortCommand.class, AbortCommand::unpack);
             case FORGET_TRANSACTION -> packed(ForgetTransactionCommand.class, ForgetTransactionCommand::unpack);

@@ -24,6 +24,9 @@ public record ConfigureGroupCommand(String group, Optional<GroupSettings> expect
 
     @Override
     public CommandType type() {
+        if (settings.hasLimits() || expected.filter(GroupSettings::hasLimits).isPresent()) {
+            return CommandType.CONFIGURE_LIMITED_GROUP;
+        }
         return settings.filter().startsWith("jms:") ? CommandType.CONFIGURE_STRICT_GROUP : CommandType.CONFIGURE_GROUP;
     }
 

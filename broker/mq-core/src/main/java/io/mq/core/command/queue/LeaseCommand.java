@@ -60,6 +60,14 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
         public long end() {
             return offset + Math.max(1, -bytes);
         }
+
+        void pack(Packer out) {
+            out.add(offset).add(key).add(bytes).add(appendedAt).add(ttlMillis);
+        }
+
+        static Arrival unpack(Unpacker in) {
+            return new Arrival(in.nextLong(), in.nextLong(), in.nextInt(), in.nextLong(), in.nextLong());
+        }
     }
 
     /**
@@ -140,10 +148,14 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
 
     @Override
     public CommandTraits traits() {
+        return traitsOfAdmitting(admission.arrivals);
+    }
+
+    static CommandTraits traitsOfAdmitting(List<Arrival> arrivals) {
         return new CommandTraits(
                 List.of(),
                 MetadataCost.NONE,
-                costs -> costs.ofMessages(admission.arrivals().size()),
+                costs -> costs.ofMessages(arrivals.size()),
                 Reserve.ALWAYS,
                 OptionalLong.empty());
     }
@@ -154,11 +166,7 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
         out.add(admission.from).add(admission.to);
         out.add(admission.arrivals.size());
         for (Arrival each : admission.arrivals) {
-            out.add(each.offset)
-                    .add(each.key)
-                    .add(each.bytes)
-                    .add(each.appendedAt)
-                    .add(each.ttlMillis);
+            each.pack(out);
         }
         out.addAll(demands, demand -> {
             demand.lease.pack(out);
@@ -188,11 +196,7 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
                 in.nextQueue(),
                 in.nextLong(),
                 RetryPolicy.unpack(in),
-                new Admission(
-                        in.nextLong(),
-                        in.nextLong(),
-                        in.nextList(() ->
-                                new Arrival(in.nextLong(), in.nextLong(), in.nextInt(), in.nextLong(), in.nextLong()))),
+                new Admission(in.nextLong(), in.nextLong(), in.nextList(() -> Arrival.unpack(in))),
                 in.nextList(() -> new LeaseDemand(
                         Lease.unpack(in), in.nextInt(), in.nextInt(), in.nextInt(), in.nextFlag(), in.nextFlag())));
     }

@@ -9,6 +9,7 @@ import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -24,7 +25,8 @@ public record ScheduleCommand(PartitionId log, long dueAt, RecordBatch batch) im
 
     @Override
     public CommandTraits traits() {
-        return CommandTraits.carrying(new CarriedBatch(Content.PUBLISHED, log, batch, OptionalLong.of(dueAt)));
+        return CommandTraits.carrying(
+                new CarriedBatch(Content.PUBLISHED, log, batch, OptionalLong.of(dueAt), Optional.empty()));
     }
 
     @Override

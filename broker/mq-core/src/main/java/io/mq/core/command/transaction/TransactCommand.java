@@ -22,7 +22,7 @@ public record TransactCommand(TransactionHeader header, long now, TransactionPar
 
     @Override
     public CommandType type() {
-        return CommandType.TRANSACT;
+        return parts.hasDeduplicationIds() ? CommandType.TRANSACT_WITH_IDS : CommandType.TRANSACT;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -11,8 +12,10 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -42,20 +45,24 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
      * @param dueAt when the messages are due; ignored unless {@code log} is a side log
      * @param batch encrypted for {@code log} if the shard uses encryption. Its producer fields are ignored, and the
      *     commit sets its append time.
+     * @param id if the shard remembers it at the commit, the batch is left out
      */
-    public record BatchPart(PartitionId log, long dueAt, RecordBatch batch) {
+    public record BatchPart(PartitionId log, long dueAt, RecordBatch batch, Optional<DeduplicationId.Windowed> id) {
+        public BatchPart(PartitionId log, long dueAt, RecordBatch batch) {
+            this(log, dueAt, batch, Optional.empty());
+        }
 
         public BatchPart(PartitionId partition, RecordBatch batch) {
             this(partition, 0, batch);
         }
 
         public BatchPart with(RecordBatch replacement) {
-            return new BatchPart(log, dueAt, replacement);
+            return new BatchPart(log, dueAt, replacement, id);
         }
 
         public CarriedBatch carried() {
             OptionalLong due = log.isSide() ? OptionalLong.of(dueAt) : OptionalLong.empty();
-            return new CarriedBatch(CarriedBatch.Content.PUBLISHED, log, batch, due);
+            return new CarriedBatch(CarriedBatch.Content.PUBLISHED, log, batch, due, id);
         }
 
         /** Returns a copy with bytes of its own, which can be stamped without changing this part. */
@@ -69,6 +76,7 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
             return other instanceof BatchPart that
                     && log.equals(that.log)
                     && dueAt == that.dueAt
+                    && id.equals(that.id)
                     && batch.bytes().equals(that.batch.bytes());
         }
 
@@ -138,6 +146,10 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
                         .toList());
     }
 
+    boolean hasDeduplicationIds() {
+        return batches.stream().anyMatch(part -> part.id.isPresent());
+    }
+
     List<CarriedBatch> carriedBatches() {
         return batches.stream().map(BatchPart::carried).toList();
     }
@@ -181,6 +193,7 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
                 .sum();
     }
 
+    /** Nothing may follow the parts, because the deduplication ids at their end are optional. */
     public void pack(Packer out) {
         out.addAll(batches, part -> out.add(part.log).add(part.dueAt).add(part.batch.bytes()));
         out.addAll(acks, part -> {
@@ -194,9 +207,25 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
             out.add(part.firstOffset.isPresent());
             part.firstOffset.ifPresent(out::add);
         });
+        if (hasDeduplicationIds()) {
+            batches.forEach(part -> out.addOptional(part.id, id -> id.pack(out)));
+        }
     }
 
     public static TransactionParts unpack(Unpacker in) {
+        TransactionParts parts = unpackWithoutIds(in);
+        if (!in.hasNext()) {
+            return parts;
+        }
+        List<BatchPart> withIds = new ArrayList<>();
+        for (BatchPart part : parts.batches) {
+            withIds.add(new BatchPart(
+                    part.log, part.dueAt, part.batch, in.nextOptional(() -> DeduplicationId.Windowed.unpack(in))));
+        }
+        return parts.withBatches(withIds);
+    }
+
+    private static TransactionParts unpackWithoutIds(Unpacker in) {
         return new TransactionParts(
                 in.nextList(() -> new BatchPart(in.nextPartition(), in.nextLong(), in.nextBatch())),
                 in.nextList(() -> new AckPart(

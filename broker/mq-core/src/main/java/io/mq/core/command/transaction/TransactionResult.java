@@ -2,6 +2,7 @@ package io.mq.core.command.transaction;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +23,20 @@ public record TransactionResult(
         Optional<BrokerException> refusal) {
 
     /** @param log the partition, or the side log of a scheduled batch */
-    public record CommittedBatch(PartitionId log, long baseOffset, int count, int bytes) {}
+    public record CommittedBatch(PartitionId log, long baseOffset, int count, int bytes) {
+        /** Stands for a batch that was left out, because its deduplication id belongs to the messages at a place. */
+        public static CommittedBatch duplicateOf(Place first) {
+            return new CommittedBatch(first.log(), first.offset(), 0, 0);
+        }
+
+        public boolean isDuplicate() {
+            return count == 0;
+        }
+
+        public Place place() {
+            return new Place(log, baseOffset);
+        }
+    }
 
     public static TransactionResult of(TransactionStatus status, boolean isHeuristic, List<CommittedBatch> batches) {
         return new TransactionResult(status, false, isHeuristic, batches, Optional.empty());

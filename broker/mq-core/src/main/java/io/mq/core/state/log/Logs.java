@@ -221,6 +221,9 @@ public final class Logs implements StatePart {
 
     private long store(PartitionId partition, SegmentLog log, RecordBatch batch) throws IOException {
         long baseOffset = log.append(batch);
+        for (LogUser user : users) {
+            user.appended(partition, baseOffset, batch);
+        }
         unrevealed.put(partition, log);
         changed.put(partition, log);
         return baseOffset;

@@ -5,6 +5,7 @@ import io.mq.core.backlog.Footprint;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.log.TrimCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
@@ -141,6 +142,9 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
                 .on(
                         RedriveCommand.class,
                         command -> change(command.queue(), command.now(), backlog -> backlog.redrive(command)))
+                .on(
+                        AdmitEarlyCommand.class,
+                        command -> change(command.queue(), command.now(), backlog -> backlog.admitEarly(command)))
                 .on(PurgeQueueCommand.class, this::purge)
                 .on(TrimCommand.class, this::trim)
                 .on(CopyMessagesCommand.class, this::copy);
@@ -162,8 +166,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     }
 
     private void settled(Backlog backlog, long now) {
-        offsets.updateQueueOffset(
-                backlog.id(), backlog.oldest().map(Item::offset).orElseGet(backlog::next), Instant.ofEpochMilli(now));
+        offsets.updateQueueOffset(backlog.id(), backlog.firstUnsettled(), Instant.ofEpochMilli(now));
         changed(backlog);
     }
 

@@ -25,15 +25,16 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
         this(applied, nextTopicId, Map.of());
     }
 
-    /** Returns a copy of this image in which the table has the given rows. The table must be empty in this image. */
+    /** Returns a copy of this image in which the table has the given rows. */
     public <K, V> StateImage with(StateTable<K, V> table, Map<K, V> rows) {
-        if (rows.isEmpty()) {
-            return this;
-        }
+
         Map<StateTable<?, ?>, Map<?, ?>> all = new HashMap<>(tables);
         // Avoid Map.copyOf(): its linear probing takes quadratic time for keys with similar hash codes. Such keys are
         // common, for example (group, partition) pairs for groups named g1, g2 and so on.
         all.put(table, Collections.unmodifiableMap(new HashMap<>(rows)));
+        if (rows.isEmpty()) {
+            all.remove(table);
+        }
         return new StateImage(applied, nextTopicId, all);
     }
 

@@ -32,7 +32,7 @@ class TimeBoundBeforeUpgradeTest {
             builder.add(Records.record("x".repeat(1000)).withCreateTime(1));
             RecordBatch received = builder.build();
             // The server ignores what a gRPC client declares.
-            received.omitCreateTimes();
+            received.omitBounds();
 
             broker.batchPublisher()
                     .publish("t", OptionalInt.of(0), received, Optional.empty(), new Due.After(Duration.ofSeconds(1)))

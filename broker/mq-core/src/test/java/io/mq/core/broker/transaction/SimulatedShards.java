@@ -5,6 +5,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.BatchPublisher;
+import io.mq.core.broker.publish.Deduplicator;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.Barriers;
@@ -92,6 +93,11 @@ final class SimulatedShards implements AutoCloseable {
             Appender appender = new Appender(
                     all,
                     memory,
+                    new Deduplicator(
+                            all,
+                            new MemoryAccount(Share.METADATA, 1 << 20),
+                            new MemoryAccount(Share.JOURNAL, 1 << 20),
+                            CLOCK),
                     new BatchEncryptor(new Keyring(List.of(), random)),
                     Durability.REPLICATED,
                     new DiskSpace(null, 0, () -> false),

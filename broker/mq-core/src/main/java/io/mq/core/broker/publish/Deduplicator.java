@@ -1,0 +1,162 @@
+package io.mq.core.broker.publish;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
+import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.Topic;
+import io.mq.core.state.deduplication.DeduplicationIds;
+import io.mq.core.state.deduplication.RememberedId;
+import io.mq.core.task.BackgroundTask;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Recognizes repeated deduplication ids before their messages are journaled, and limits the memory of new ones. The state
+ * machine checks again, which decides between simultaneous publishes to one shard.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class Deduplicator {
+    private static final int WAITING_OVERHEAD_BYTES = 600;
+
+    private final Shards shards;
+    private final MemoryAccount metadata;
+    private final MemoryAccount journal;
+    private final InstantSource clock;
+    private final BackgroundTask capacity;
+
+    /** The topics that have refused an id, and may still have no room. */
+    private final Set<String> full = ConcurrentHashMap.newKeySet();
+
+    /** @param clock must not run ahead, because it ends windows */
+    public Deduplicator(Shards shards, MemoryAccount metadata, MemoryAccount journal, InstantSource clock) {
+        this.shards = shards;
+        this.metadata = metadata;
+        this.journal = journal;
+        this.clock = clock;
+        this.capacity = shards.tasks().add("new deduplication ids are refused");
+    }
+
+    /** Returns the place of the first message with an id, as far as this node has applied the shards' commands. */
+    public Optional<Place> find(Topic topic, DeduplicationId id) {
+        long now = clock.millis();
+        return shards.all().stream()
+                .flatMap(shard -> shard.state().deduplicationIds().find(topic.id(), id, now).stream())
+                .map(RememberedId::place)
+                .findFirst();
+    }
+
+    /**
+     * Like {@link #find}, but covers every acknowledged publish to a shard other than the partition's, and returns a place
+     * only when it is durable.
+     *
+     * @param bytes the size of the message that waits for the result
+     */
+    CompletableFuture<Optional<Place>> findDurable(Topic topic, PartitionId partition, DeduplicationId id, int bytes) {
+        List<Shard> others = IntStream.range(0, topic.shards() == 1 ? 0 : topic.partitions())
+                .map(topic::shardOf)
+                .filter(shard -> shard != topic.shardOf(partition.partition()))
+                .distinct()
+                .limit(shards.count() - 1L)
+                .mapToObj(shards.all()::get)
+                .toList();
+        if (others.isEmpty() && find(topic, id).isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        long held = (long) bytes + WAITING_OVERHEAD_BYTES;
+        // Leave the journal's reserve to consumers.
+        if (!journal.tryAcquire(held, journal.limit() / 16 * 15)) {
+            throw journal.refusal();
+        }
+        return shards.caughtUp(others)
+                .thenCompose(done -> whenDurable(topic, find(topic, id)))
+                .whenComplete((first, failure) -> journal.release(held));
+    }
+
+    /** A single node applies a command before its fsync. */
+    private CompletableFuture<Optional<Place>> whenDurable(Topic topic, Optional<Place> first) {
+        return first.isEmpty()
+                ? CompletableFuture.completedFuture(first)
+                : shards.of(topic, first.get().log().main().partition())
+                        .barriers()
+                        .pass()
+                        .thenApply(done -> first);
+    }
+
+    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if the topic cannot remember another id for its whole window */
+    public void requireRoom(Topic topic) {
+        if (!hasRoom(topic, 0)) {
+            full.add(topic.name());
+            throw metadata.refusal(
+                    Reason.LIMIT_REACHED,
+                    "deduplication ids may use half of the share, and those of one topic 3/8. Topic '%s' has %d; retry when some have expired, shorten the deduplication_window"
+                            .formatted(topic.name(), countOf(topic)));
+        }
+    }
+
+    /** The limit for one topic keeps it from locking out the others. */
+    private boolean hasRoom(Topic topic, long bytes) {
+        long eighth = metadata.limit() / 8;
+        return countOf(topic) * DeduplicationIds.ID_HEAP_BYTES + bytes < 3 * eighth
+                && sum(DeduplicationIds::heapBytes) + bytes < 4 * eighth
+                && metadata.used() + bytes < 7 * eighth;
+    }
+
+    /** Returns the number of ids that a topic keeps in memory. */
+    public long countOf(Topic topic) {
+        return sum(ids -> ids.countOf(topic.id()));
+    }
+
+    private long sum(ToLongFunction<DeduplicationIds> figure) {
+        long sum = 0;
+        for (Shard shard : shards.all()) {
+            sum += figure.applyAsLong(shard.state().deduplicationIds());
+        }
+        return sum;
+    }
+
+    /** Frees expired ids and reports full topics, until the scheduler is shut down. */
+    public void startOn(ScheduledExecutorService scheduler) {
+        BackgroundTask expiry = shards.tasks().add("deduplication ids cannot be expired");
+        expiry.repeat(scheduler, Duration.ofSeconds(1), () -> {
+            long now = clock.millis();
+            for (Shard shard : shards.all()) {
+                if (shard.leadership().isLeading()
+                        && shard.state().deduplicationIds().hasExpiredPages(now)) {
+                    expiry.start(
+                            "shard " + shard.number(), () -> shard.journal().submit(new ExpireIdsCommand(now)));
+                }
+            }
+            full.forEach(this::reportCapacity);
+        });
+    }
+
+    private void reportCapacity(String name) {
+        String subject = "topic '%s'".formatted(name);
+        // The margin keeps the report steady while each expired page is filled again at once.
+        if (shards.state()
+                .topic(name)
+                .filter(topic -> !hasRoom(topic, metadata.limit() / 64))
+                .isPresent()) {
+            capacity.blocked(
+                    subject,
+                    "the ids fill their part of the memory share 'metadata'; shorten the deduplication_window, or raise -Xmx");
+        } else {
+            full.remove(name);
+            capacity.succeeded(subject);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands for publishes with a deduplication id. */
+package io.mq.core.command.deduplication;

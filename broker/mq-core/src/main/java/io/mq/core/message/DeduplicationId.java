@@ -1,0 +1,57 @@
+package io.mq.core.message;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** A publisher's id for a message, as 128 bits of its SHA-256 hash. The text itself is not stored. */
+public record DeduplicationId(long high, long low) {
+    private static final int CHARS_MAX = 256;
+
+    /**
+     * Returns empty for the empty string.
+     *
+     * @param field the name of the request's field, for the error message
+     */
+    public static Optional<DeduplicationId> parse(String field, String text) {
+        int length = text.codePointCount(0, text.length());
+        if (length > CHARS_MAX) {
+            throw Bounds.invalid(field, "must have at most %d characters, found %d".formatted(CHARS_MAX, length));
+        }
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return Optional.of(new DeduplicationId(hash.getLong(), hash.getLong()));
+    }
+
+    /** Returns the partition for a message without a key, so that simultaneous repeats meet in one shard. */
+    public int partition(int partitions) {
+        return Math.floorMod(high, partitions);
+    }
+
+    /**
+     * Returns the id for one partition's part of a request. It depends on the partition count, because a repeat after
+     * partitions were added divides the messages differently, and must not lose those of a part that had failed.
+     */
+    public DeduplicationId ofPart(int partition, int partitions) {
+        return parse("part", high + "/" + low + "/" + partition + "/" + partitions)
+                .orElseThrow();
+    }
+
+    public Windowed in(Topic topic) {
+        return new Windowed(
+                this, TopicSetting.DEDUPLICATION_WINDOW.valueIn(topic.config()).toMillis());
+    }
+
+    /** An id with the time for which it is to be remembered. */
+    public record Windowed(DeduplicationId id, long windowMillis) {
+        public void pack(Packer out) {
+            out.add(id.high).add(id.low).add(windowMillis);
+        }
+
+        public static Windowed unpack(Unpacker in) {
+            return new Windowed(new DeduplicationId(in.nextLong(), in.nextLong()), in.nextLong());
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.mq.core.message;
+
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * What holds back the deliveries to a consumer group, over all of its topics and consumers.
+ *
+ * @param rate the most deliveries per second, or 0 for no limit
+ * @param concurrency the most leased messages, or 0 for no limit
+ * @param pause the latest pause, which may have run out
+ */
+public record DeliveryLimits(double rate, int concurrency, Optional<GroupPause> pause) {
+    public static final DeliveryLimits NONE = new DeliveryLimits(0, 0, Optional.empty());
+
+    private static final double RATE_MIN = 0.001;
+    private static final int LIMIT_MAX = 1_000_000;
+
+    public DeliveryLimits {
+        if (rate != 0 && !(rate >= RATE_MIN && rate <= LIMIT_MAX)) {
+            throw Bounds.invalid(
+                    "rate_limit",
+                    "must be from %s to %d per second, or 0 for no limit, found %s"
+                            .formatted(RATE_MIN, LIMIT_MAX, rate));
+        }
+        // A record would distinguish -0.0 from 0.0.
+        rate = Math.abs(rate);
+        Bounds.require("concurrency_limit", concurrency, 0, LIMIT_MAX);
+    }
+
+    /** Returns whether there is a rate limit or a concurrency limit. */
+    public boolean throttles() {
+        return rate > 0 || concurrency > 0;
+    }
+
+    /** Returns the pause if it is in effect. */
+    public Optional<GroupPause> activePause(InstantSource clock) {
+        return pause.isEmpty() || pause.get().hasEndedAt(clock.millis()) ? Optional.empty() : pause;
+    }
+
+    void pack(Packer out) {
+        out.add(Double.doubleToLongBits(rate)).add(concurrency).addOptional(pause, present -> present.pack(out));
+    }
+
+    static DeliveryLimits unpack(Unpacker in) {
+        return new DeliveryLimits(
+                Double.longBitsToDouble(in.nextLong()), in.nextInt(), in.nextOptional(() -> GroupPause.unpack(in)));
+    }
+}

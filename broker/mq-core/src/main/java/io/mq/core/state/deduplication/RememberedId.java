@@ -1,0 +1,15 @@
+package io.mq.core.state.deduplication;
+
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Place;
+
+/**
+ * A deduplication id with the place of its first message, which is in a side log if the message was scheduled.
+ *
+ * @param expiresAt the end of the window, in milliseconds since the Unix epoch
+ */
+public record RememberedId(DeduplicationId id, Place place, long expiresAt) {
+    public static RememberedId of(DeduplicationId.Windowed id, Place place, long appendedAt) {
+        return new RememberedId(id.id(), place, appendedAt + id.windowMillis());
+    }
+}
