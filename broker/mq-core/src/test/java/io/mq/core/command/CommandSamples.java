@@ -8,6 +8,8 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.deduplication.AppendOnceCommand;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
@@ -34,6 +36,7 @@ import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
@@ -62,6 +65,9 @@ import io.mq.core.command.transaction.TransactCommand;
 import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.message.Claim;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
@@ -113,6 +119,12 @@ final class CommandSamples {
             List.of(new TransactionParts.BatchPart(SIDE, 5, BATCH)),
             List.of(new TransactionParts.AckPart(QUEUE, RETRIES, List.of(new TransactionParts.Ack(6, 7)))),
             List.of(new TransactionParts.OffsetPart("g", PARTITION, 10, "n", OptionalLong.of(9), OptionalLong.of(8))));
+
+    private static final TransactionParts.BatchPart WITH_ID = new TransactionParts.BatchPart(
+            SIDE,
+            5,
+            BATCH,
+            DeduplicationId.parse("id", "order-1").map(id -> new DeduplicationId.Windowed(id, 300_000)));
 
     private CommandSamples() {}
 
@@ -200,6 +212,26 @@ final class CommandSamples {
                         BATCH);
             case REDRIVE -> new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.STOP, Optional.of(List.of(3L)), 4, 5);
             case PURGE_QUEUE -> new PurgeQueueCommand(QUEUE, 3, NOW);
+            case ADMIT_EARLY ->
+                new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)));
+            case APPEND_ONCE -> new AppendOnceCommand(WITH_ID);
+            case EXPIRE_DEDUPLICATION_IDS -> new ExpireIdsCommand(NOW);
+            case TRANSACT_WITH_IDS ->
+                new TransactCommand(
+                        HEADER, NOW, PARTS.withBatches(List.of(PARTS.batches().get(0), WITH_ID)));
+            case PREPARE_WITH_IDS -> new PrepareCommand(HEADER, NOW, PARTS.withBatches(List.of(WITH_ID)));
+            case CONFIGURE_LIMITED_GROUP ->
+                new ConfigureGroupCommand(
+                        "g",
+                        Optional.of(
+                                GroupSettings.DEFAULTS.withPause(Optional.of(new GroupPause(TIME, Optional.empty())))),
+                        GroupSettings.DEFAULTS
+                                .asQueue()
+                                .withLimits(new DeliveryLimits(
+                                        0.5,
+                                        3,
+                                        Optional.of(GroupPause.starting(NOW, Optional.of(Duration.ofMinutes(1)))))),
+                        NOW);
             case SCHEDULE -> new ScheduleCommand(SIDE, NOW, BATCH);
             case STORE_DUE_TIMES -> new StoreDueTimesCommand(SIDE, 3, BATCH);
             case UNSCHEDULE ->

@@ -47,7 +47,8 @@ class ScheduleSessionTest extends SessionFixture {
     private CompletableFuture<Published> schedule(int partition, Duration delay, List<String> payloads) {
         RecordBatch batch =
                 RecordBatch.of(payloads.stream().map(Records::record).toList());
-        return admin.publishBatch(TOPIC, OptionalInt.of(partition), batch, Optional.empty(), new Due.After(delay));
+        return admin.publishBatch(
+                TOPIC, OptionalInt.of(partition), batch, Optional.empty(), new Due.After(delay), Optional.empty());
     }
 
     private void schedule(int hours, String... payloads) {
