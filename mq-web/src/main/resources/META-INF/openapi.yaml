@@ -265,6 +265,7 @@ paths:
         rest: those below, and `header.<name>` for each header, which this document cannot declare.
       parameters:
         - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/idempotencyKey'
         - name: key
           in: query
           description: For a non-JSON body; messages with equal keys go to the same partition
@@ -327,6 +328,7 @@ paths:
         partitions succeed, the status is 504, and `metadata.refused` and `metadata.unknown` list the other messages.
       parameters:
         - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/idempotencyKey'
         - name: encoding
           in: query
           description: For the lines that state no encoding; by default base64, which the response reports as assumedEncoding
@@ -1093,6 +1095,48 @@ paths:
           content:
             application/json:
               schema: { $ref: '#/components/schemas/PurgeResult' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/groups/{group}/pause:
+    post:
+      operationId: pauseGroup
+      tags: [groups]
+      summary: "Stop the deliveries to a group; its consumers can still settle and commit"
+      parameters:
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/PauseGroup' }
+      responses:
+        '200':
+          description: "The group is paused"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Pause' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/groups/{group}/resume:
+    post:
+      operationId: resumeGroup
+      tags: [groups]
+      summary: "End a group's pause"
+      parameters:
+        - $ref: '#/components/parameters/group'
+      responses:
+        '204':
+          description: "The group is not paused"
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
@@ -1970,6 +2014,11 @@ components:
     password: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
   parameters:
+    idempotencyKey:
+      name: Idempotency-Key
+      in: header
+      description: "A deduplication id of up to 256 characters. Within the topic's deduplicationWindow, a repeat stores nothing and returns the first position"
+      schema: { type: string }
     connectionId:
       name: id
       in: path

@@ -85,6 +85,7 @@ import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.ListUsersRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
+import io.mq.proto.PauseConsumerGroupRequest;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PrepareTransactionRequest;
@@ -100,6 +101,7 @@ import io.mq.proto.ReceiveRequest;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.ReleaseClaimRequest;
 import io.mq.proto.RemoveNodeRequest;
+import io.mq.proto.ResumeConsumerGroupRequest;
 import io.mq.proto.ResumeNodeRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SetQuotaRequest;
@@ -198,6 +200,12 @@ class AccessTest {
                                 .build(),
                         ListConsumerGroupsRequest.getDefaultInstance(),
                         DescribeConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("g")
+                                .build(),
+                        PauseConsumerGroupRequest.newBuilder()
+                                .setConsumerGroup("g")
+                                .build(),
+                        ResumeConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("g")
                                 .build(),
                         DeleteConsumerGroupRequest.newBuilder()

@@ -54,6 +54,7 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/topics/{topic}/messages", "{'payload': ''}"),
             Map.entry("POST /api/v1/topics/{topic}/messages/batch", "{'payload': ''}"),
             Map.entry("PUT /api/v1/groups/{group}/offsets", "{'topic': 'orders', 'offset': 0}"),
+            Map.entry("POST /api/v1/groups/{group}/pause", "{'duration': '1s'}"),
             Map.entry("POST /api/v1/groups/{group}/seek", "{'topic': 'orders', 'offset': 0}"),
             Map.entry("POST /api/v1/groups/{group}/purge", "{'dryRun': true}"),
             Map.entry("POST /api/v1/topics/{topic}/purge", "{'dryRun': true}"),

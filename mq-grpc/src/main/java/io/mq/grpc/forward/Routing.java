@@ -45,7 +45,7 @@ public final class Routing extends HandlerRegistry {
     private static Operation operationOf(ApiOperation.Route route) {
         return switch (route) {
             case LOCAL -> Operation.LOCAL;
-            case MESSAGES, TRANSACTION -> Operation.MESSAGES;
+            case MESSAGES, RECEIVER, TRANSACTION -> Operation.MESSAGES;
             case CATALOG, GROUP, SUBSCRIBER, CONSUMER, MEMBER -> Operation.CATALOG;
         };
     }

@@ -117,11 +117,12 @@ public final class PublishMarshallers {
                 in.skip(tag);
             }
         }
-        return new ReceivedFrame("", frameId, partition, batch, durability, Due.NOW);
+        return new ReceivedFrame("", frameId, partition, batch, durability, Due.NOW, "");
     }
 
     private static ReceivedFrame batchRequest(ProtoInput in) throws IOException {
         String topic = "";
+        String deduplicationId = "";
         Due due = Due.NOW;
         OptionalInt partition = OptionalInt.empty();
         RecordBatch batch = null;
@@ -140,11 +141,13 @@ public final class PublishMarshallers {
                 due = RecordMessages.due(Timestamp.parseFrom(bytes(in)));
             } else if (tag == lengthDelimited(PublishBatchRequest.DELAY_FIELD_NUMBER)) {
                 due = RecordMessages.due(Duration.parseFrom(bytes(in)));
+            } else if (tag == lengthDelimited(PublishBatchRequest.DEDUPLICATION_ID_FIELD_NUMBER)) {
+                deduplicationId = text("deduplication_id", bytes(in));
             } else {
                 in.skip(tag);
             }
         }
-        return new ReceivedFrame(topic, 0, partition, batch, durability, due);
+        return new ReceivedFrame(topic, 0, partition, batch, durability, due, deduplicationId);
     }
 
     private static Durability durability(ProtoInput in) throws IOException {

@@ -11,6 +11,13 @@ import java.util.OptionalInt;
  * @param topic empty in a PublishStream call, whose {@code init} request names the topic
  * @param frameId 0 in a PublishBatch call
  * @param batch null if the request has no batch
+ * @param deduplicationId empty if there is none, as in every PublishStream call
  */
 public record ReceivedFrame(
-        String topic, long frameId, OptionalInt partition, RecordBatch batch, Durability durability, Due due) {}
+        String topic,
+        long frameId,
+        OptionalInt partition,
+        RecordBatch batch,
+        Durability durability,
+        Due due,
+        String deduplicationId) {}

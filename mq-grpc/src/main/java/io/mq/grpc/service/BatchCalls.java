@@ -155,7 +155,8 @@ public final class BatchCalls {
                             frame.partition(),
                             PublishStreamMessages.batch(frame, true),
                             RecordMessages.durability(frame.durability()),
-                            frame.due());
+                            frame.due(),
+                            RecordMessages.deduplicationId(frame.deduplicationId()));
                 },
                 PublishStreamMessages::toProto);
     }

@@ -31,6 +31,7 @@ import io.mq.proto.ListScheduledResponse;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
+import io.mq.proto.ResumeConsumerGroupResponse;
 import io.mq.proto.SettleResponse;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +76,19 @@ public final class QueueCalls {
                                         GroupMessages.change(request.getSettings()),
                                         request.getTopicsList()),
                         GroupMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getPauseConsumerGroupMethod(),
+                unaryHandler(
+                        (session, request) -> session.queues()
+                                .pauseGroup(
+                                        request.getConsumerGroup(),
+                                        Times.optional("duration", request.hasDuration(), request.getDuration())),
+                        GroupMessages::toProto));
+        methods.replace(
+                MessageQueueServiceGrpc.getResumeConsumerGroupMethod(),
+                unaryHandler(
+                        (session, request) -> session.queues().resumeGroup(request.getConsumerGroup()),
+                        done -> ResumeConsumerGroupResponse.getDefaultInstance()));
         methods.replace(
                 MessageQueueServiceGrpc.getExplainDeliveryMethod(),
                 unaryHandler(

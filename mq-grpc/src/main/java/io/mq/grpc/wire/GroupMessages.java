@@ -3,6 +3,7 @@ package io.mq.grpc.wire;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
@@ -31,8 +32,16 @@ public final class GroupMessages {
         group.queues().forEach(queue -> response.addQueues(BacklogMessages.toProto(queue)));
         group.stalls().forEach(stall -> response.addStalls(toProto(group.group(), stall)));
         group.createdAt().map(Times::toProto).ifPresent(response::setCreatedAt);
+        group.pause().map(GroupMessages::toProto).ifPresent(response::setPause);
         group.members().forEach(member -> response.addMembers(toProto(member)));
         group.partitions().forEach(partition -> response.addPartitions(toProto(partition)));
+        return response.build();
+    }
+
+    public static io.mq.proto.GroupPause toProto(GroupPause pause) {
+        io.mq.proto.GroupPause.Builder response =
+                io.mq.proto.GroupPause.newBuilder().setSince(Times.toProto(pause.since()));
+        pause.until().map(Times::toProto).ifPresent(response::setUntil);
         return response.build();
     }
 
@@ -96,7 +105,9 @@ public final class GroupMessages {
                 given(requested.getAfterLastAttemptValue() != 0, requested.getAfterLastAttempt())
                         .map(then -> QueueMessages.constant(
                                 "after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())),
-                given(requested.hasBrakePercent(), requested.getBrakePercent()));
+                given(requested.hasBrakePercent(), requested.getBrakePercent()),
+                given(requested.hasRateLimit(), requested.getRateLimit()),
+                given(requested.hasConcurrencyLimit(), requested.getConcurrencyLimit()));
     }
 
     private static <T> Optional<T> given(boolean isSet, T value) {
@@ -116,6 +127,8 @@ public final class GroupMessages {
                 .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(
                         retries.afterLastAttempt().name()))
                 .setBrakePercent(retries.brakePercent())
+                .setRateLimit(settings.limits().rate())
+                .setConcurrencyLimit(settings.limits().concurrency())
                 .build();
     }
 }

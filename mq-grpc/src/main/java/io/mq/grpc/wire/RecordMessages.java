@@ -20,6 +20,7 @@ import io.mq.core.delivery.Delivery;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.MessageId;
@@ -52,7 +53,12 @@ public final class RecordMessages {
                     case DELIVER_AT -> due(request.getDeliverAt());
                     case DELAY -> due(request.getDelay());
                     case DUE_NOT_SET -> Due.NOW;
-                });
+                },
+                deduplicationId(request.getDeduplicationId()));
+    }
+
+    public static Optional<DeduplicationId> deduplicationId(String text) {
+        return DeduplicationId.parse("deduplication_id", text);
     }
 
     public static Due due(Timestamp time) {
@@ -140,6 +146,7 @@ public final class RecordMessages {
                 .setOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))
                 .setDurability(toProto(published.durability()))
+                .setDuplicate(published.isDuplicate())
                 .build();
     }
 

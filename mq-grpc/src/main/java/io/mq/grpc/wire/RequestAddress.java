@@ -15,6 +15,7 @@ import io.mq.proto.AckMode;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.ReceiveRequest;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionOffset;
@@ -32,7 +33,7 @@ import java.util.OptionalInt;
  * @param topics the topics that the serving node must know before the call starts
  * @param wantsMessages whether this is a Subscribe call or a Consume call in log mode
  * @param shard the shard to read from, if the call reads only one shard
- * @param needsLeader false if every node that accepts publishes can serve the call
+ * @param needsLeader false if every node that accepts publishes can serve the call, unless the group has limits
  */
 public record RequestAddress(
         String group, List<String> topics, boolean wantsMessages, OptionalInt shard, boolean needsLeader) {
@@ -72,6 +73,7 @@ public record RequestAddress(
         return switch (route) {
             case LOCAL, CATALOG, MESSAGES -> Optional.empty();
             case GROUP -> Optional.of(groupReading(prototype));
+            case RECEIVER -> Optional.of(RequestAddress::ofReceiver);
             case SUBSCRIBER -> Optional.of(RequestAddress::ofSubscriber);
             case CONSUMER -> Optional.of(RequestAddress::ofConsumer);
             case MEMBER ->
@@ -88,6 +90,11 @@ public record RequestAddress(
         }
         return request ->
                 ofGroup((String) prototype.getParserForType().parseFrom(request).getField(group));
+    }
+
+    private static RequestAddress ofReceiver(byte[] request) throws IOException {
+        String group = ReceiveRequest.parseFrom(request).getConsumerGroup();
+        return new RequestAddress(group, List.of(), false, OptionalInt.empty(), false);
     }
 
     private static RequestAddress ofSubscriber(byte[] request) throws IOException {
@@ -137,7 +144,7 @@ public record RequestAddress(
 
     public Operation operation() {
         if (!needsLeader) {
-            return Operation.MESSAGES;
+            return group.isEmpty() ? Operation.MESSAGES : new Operation.Receive(group);
         }
         if (shard.isPresent()) {
             return new Operation.ShardRead(shard.getAsInt());

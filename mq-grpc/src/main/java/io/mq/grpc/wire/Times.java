@@ -51,7 +51,7 @@ public final class Times {
         return Duration.ofSeconds(duration.getSeconds(), duration.getNanos());
     }
 
-    static Optional<Duration> optional(String field, boolean isSet, com.google.protobuf.Duration duration) {
+    public static Optional<Duration> optional(String field, boolean isSet, com.google.protobuf.Duration duration) {
         return isSet ? Optional.of(duration(field, duration)) : Optional.empty();
     }
 

@@ -64,6 +64,12 @@ public final class TopicMessages {
                                 "config.compaction_lag_max",
                                 config.hasCompactionLagMax(),
                                 config.getCompactionLagMax()))
+                .withOptional(
+                        TopicSetting.DEDUPLICATION_WINDOW,
+                        Times.optional(
+                                "config.deduplication_window",
+                                config.hasDeduplicationWindow(),
+                                config.getDeduplicationWindow()))
                 .withOptional(TopicSetting.KAFKA_CONFIG, KafkaTopicConfig.fromRequest(config.getKafkaConfigMap()));
     }
 
@@ -95,6 +101,7 @@ public final class TopicMessages {
         config.get(TopicSetting.TOMBSTONE_RETENTION).map(Times::toProto).ifPresent(response::setTombstoneRetention);
         config.get(TopicSetting.COMPACTION_LAG_MIN).map(Times::toProto).ifPresent(response::setCompactionLagMin);
         config.get(TopicSetting.COMPACTION_LAG_MAX).map(Times::toProto).ifPresent(response::setCompactionLagMax);
+        config.get(TopicSetting.DEDUPLICATION_WINDOW).map(Times::toProto).ifPresent(response::setDeduplicationWindow);
         config.get(TopicSetting.KAFKA_CONFIG).ifPresent(kafka -> response.putAllKafkaConfig(kafka.values()));
         return response.build();
     }

@@ -70,7 +70,8 @@ public final class TransactionMessages {
                     case DELIVER_AT -> RecordMessages.due(publish.getDeliverAt());
                     case DELAY -> RecordMessages.due(publish.getDelay());
                     case DUE_NOT_SET -> Due.NOW;
-                });
+                },
+                RecordMessages.deduplicationId(publish.getDeduplicationId()));
     }
 
     private static RecordBatch batch(ByteString encoded) {
@@ -105,7 +106,8 @@ public final class TransactionMessages {
                     .setIndex(stored.index())
                     .setPartition(stored.partition())
                     .setBaseOffset(stored.baseOffset())
-                    .setScheduleId(stored.scheduleId().orElse("")));
+                    .setScheduleId(stored.scheduleId().orElse(""))
+                    .setDuplicate(stored.isDuplicate()));
         }
         return response.build();
     }

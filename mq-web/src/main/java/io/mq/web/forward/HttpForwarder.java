@@ -11,6 +11,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.ForwardedCaller;
 import io.mq.core.tls.NodeDialing;
+import io.mq.web.request.IdempotencyKey;
 import io.mq.web.response.BodySource;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -319,11 +320,19 @@ public final class HttpForwarder {
                                 : BodyPublishers.ofByteArray(request.body()));
         endToEndHeaders(request.headers()).forEach((name, values) -> {
             if (!PROXY_HEADERS.matcher(name).matches()) {
-                values.forEach(value ->
-                        onward.header(name, NOT_PRINTABLE_ASCII.matcher(value).replaceAll("?")));
+                values.forEach(value -> onward.header(name, printable(name, value)));
             }
         });
         return onward.setHeader(FORWARDED_BY, nodeId).build();
+    }
+
+    private static String printable(String header, String value) {
+        if (!NOT_PRINTABLE_ASCII.matcher(value).find()) {
+            return value;
+        }
+        // Question marks would make different ids equal.
+        String escaped = header.equalsIgnoreCase(IdempotencyKey.HEADER) ? IdempotencyKey.toAscii(value) : value;
+        return NOT_PRINTABLE_ASCII.matcher(escaped).replaceAll("?");
     }
 
     private static Map<String, List<String>> endToEndHeaders(Map<String, List<String>> headers) {

@@ -44,7 +44,7 @@ public final class RestOperations {
                     && (parts.get(length).startsWith("{") || parts.get(length).equals(path.get(length)))) {
                 length++;
             }
-            return route == Route.GROUP && length < parts.size() ? 0 : length;
+            return (route == Route.GROUP || route == Route.RECEIVER) && length < parts.size() ? 0 : length;
         }
 
         Operation operation(List<String> path) {
@@ -52,10 +52,15 @@ public final class RestOperations {
                 case LOCAL -> Operation.LOCAL;
                 case CATALOG -> Operation.CATALOG;
                 case MESSAGES -> Operation.MESSAGES;
-                case GROUP -> new Operation.Group(Target.nameIn(path.get(parts.indexOf("{group}"))));
+                case GROUP -> new Operation.Group(groupIn(path));
+                case RECEIVER -> new Operation.Receive(groupIn(path));
                 case SUBSCRIBER, CONSUMER, MEMBER, TRANSACTION ->
                     throw new IllegalStateException(request + " has the route " + route + ", which is only for gRPC");
             };
+        }
+
+        private String groupIn(List<String> path) {
+            return Target.nameIn(path.get(parts.indexOf("{group}")));
         }
     }
 

@@ -2,9 +2,12 @@ package io.mq.web.grizzly;
 
 import io.mq.batch.Record;
 import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Due;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.representation.MessageJson.PublishMessage;
 import io.mq.web.request.BasePaths;
+import io.mq.web.request.IdempotencyKey;
 import io.mq.web.request.JsonBody;
 import jakarta.ws.rs.core.MediaType;
 import java.nio.ByteBuffer;
@@ -28,7 +31,7 @@ import org.glassfish.grizzly.http.util.Header;
  *
  * @param key the key of a raw message
  */
-record PlainPublish(String topic, boolean isJson, Optional<String> key) {
+record PlainPublish(String topic, boolean isJson, Optional<String> key, List<String> idempotencyKeys) {
 
     private static final Pattern PATH = Pattern.compile(BasePaths.API + "/topics/(\\w[\\w.-]*)/messages");
     private static final Pattern KEY_QUERY = Pattern.compile("key=[\\w.:-]+");
@@ -65,7 +68,12 @@ record PlainPublish(String topic, boolean isJson, Optional<String> key) {
             return Optional.empty();
         }
         return Optional.of(new PlainPublish(
-                path.group(1), isJson, Optional.ofNullable(query).map(key -> key.substring("key=".length()))));
+                path.group(1),
+                isJson,
+                Optional.ofNullable(query).map(key -> key.substring("key=".length())),
+                request.containsHeader(IdempotencyKey.HEADER)
+                        ? new GrizzlyRequest(request).getHeaders(IdempotencyKey.HEADER)
+                        : List.of()));
     }
 
     private static boolean hasSpecialHeader(HttpRequestPacket request) {
@@ -84,13 +92,14 @@ record PlainPublish(String topic, boolean isJson, Optional<String> key) {
                 || accept.startsWith(MediaType.APPLICATION_JSON + ",");
     }
 
-    /** @throws BrokerException if a JSON body is invalid */
+    /** @throws BrokerException if a JSON body or the idempotency key is invalid */
     PublishRequest toRequest(byte[] body) {
+        Optional<DeduplicationId> id = IdempotencyKey.parse(idempotencyKeys);
         if (isJson) {
             return JsonBody.read(PublishMessage.class, body, MediaType.APPLICATION_JSON_TYPE)
-                    .toRequest(topic);
+                    .toRequest(topic, id);
         }
         Record message = new Record(key.map(StandardCharsets.UTF_8::encode), ByteBuffer.wrap(body), List.of());
-        return new PublishRequest(topic, OptionalInt.empty(), message, false, Optional.empty());
+        return new PublishRequest(topic, OptionalInt.empty(), message, false, Optional.empty(), Due.NOW, id);
     }
 }

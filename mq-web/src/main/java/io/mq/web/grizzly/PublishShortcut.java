@@ -86,7 +86,7 @@ public final class PublishShortcut implements Shortcut {
                 ? "\"messageId\":\"" + ack.messageId() + "\",\"offset\":" + ack.offset() + ",\"partition\":"
                         + ack.partition()
                 : "\"partition\":" + ack.partition() + ",\"scheduleId\":\"" + ack.scheduleId() + "\"";
-        return "{\"durability\":\"" + ack.durability() + "\"," + place + ",\"timestamp\":\"" + ack.timestamp()
-                + "\",\"topic\":\"" + ack.topic() + "\"}";
+        return (ack.duplicate() == null ? "{" : "{\"duplicate\":true,") + "\"durability\":\"" + ack.durability() + "\","
+                + place + ",\"timestamp\":\"" + ack.timestamp() + "\",\"topic\":\"" + ack.topic() + "\"}";
     }
 }

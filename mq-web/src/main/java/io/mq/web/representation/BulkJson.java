@@ -63,7 +63,9 @@ public final class BulkJson {
                     enumeration = {"base64", "utf8"},
                     description = "Present if neither a line nor the request stated an encoding; utf8 only if all such"
                             + " lines are exports of the command line")
-            String assumedEncoding) {
+            String assumedEncoding,
+
+            @Schema(description = MessageJson.DUPLICATE) Boolean duplicate) {
 
         public static BatchAcknowledged of(List<BulkPublish.Stored> stored, Lines lines) {
             Published first = stored.get(0).first();
@@ -72,7 +74,8 @@ public final class BulkJson {
                     stored.stream().mapToInt(BulkPublish.Stored::count).sum(),
                     first.durability().name(),
                     stored.stream().map(PartitionAcknowledged::of).toList(),
-                    lines.assumedEncoding);
+                    lines.assumedEncoding,
+                    stored.stream().allMatch(part -> part.first().isDuplicate()) ? true : null);
         }
     }
 
@@ -85,7 +88,9 @@ public final class BulkJson {
             Long firstOffset,
 
             @Schema(description = "Replaces firstOffset for scheduled messages")
-            String firstScheduleId) {
+            String firstScheduleId,
+
+            @Schema(description = MessageJson.DUPLICATE) Boolean duplicate) {
 
         static PartitionAcknowledged of(BulkPublish.Stored stored) {
             Published first = stored.first();
@@ -93,7 +98,8 @@ public final class BulkJson {
                     first.partition().partition(),
                     stored.count(),
                     first.scheduleId().isEmpty() ? first.offset() : null,
-                    first.scheduleId().orElse(null));
+                    first.scheduleId().orElse(null),
+                    first.isDuplicate() ? true : null);
         }
     }
 }

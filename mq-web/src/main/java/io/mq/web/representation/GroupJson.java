@@ -12,6 +12,7 @@ import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.RetryPolicy;
@@ -99,7 +100,13 @@ public final class GroupJson {
             long dead,
 
             @Schema(description = "Not empty if the group is stalled; its state is then stuck")
-            List<GroupStall> stalls) {
+            List<GroupStall> stalls,
+
+            Pause pause,
+
+            @Schema(description = "Absent without a limit") Double rateLimit,
+
+            @Schema(description = "Absent without a limit") Integer concurrencyLimit) {
         static GroupSummary of(GroupSample group) {
             return new GroupSummary(
                     group.name(),
@@ -115,7 +122,10 @@ public final class GroupJson {
                     group.count(DeliveryState.DELAYED),
                     group.count(DeliveryState.PARKED),
                     group.count(DeliveryState.DEAD),
-                    GroupStall.all(group.name(), group.presence().stalls()));
+                    GroupStall.all(group.name(), group.presence().stalls()),
+                    group.limits().pause().map(Pause::of).orElse(null),
+                    group.limits().rate() == 0 ? null : group.limits().rate(),
+                    group.limits().concurrency() == 0 ? null : group.limits().concurrency());
         }
     }
 
@@ -241,6 +251,8 @@ public final class GroupJson {
             @Schema(description = "The number of consumers; members has an entry per consumer and topic")
             int memberCount,
 
+            Pause pause,
+
             @Schema(
                     description =
                             "The group's compacted topics, in which lag is an upper bound; absent if there are none")
@@ -279,6 +291,7 @@ public final class GroupJson {
                     summary.map(GroupSummary::consumedPerSecond).orElse(null),
                     GroupStall.all(group.group(), group.stalls()),
                     group.memberCount(),
+                    group.pause().map(Pause::of).orElse(null),
                     compacted.isEmpty() ? null : compacted,
                     HyphenatedNames.warning(group.settings().filter()).orElse(null));
         }
@@ -332,6 +345,20 @@ public final class GroupJson {
             Integer brakePercent,
 
             @Schema(
+                    minimum = "0",
+                    maximum = "1000000",
+                    description =
+                            "The most deliveries per second over all consumers, from 0.001; initially 0, for no limit")
+            Double rateLimit,
+
+            @Schema(
+                    minimum = "0",
+                    maximum = "1000000",
+                    description = "The most messages that all consumers hold at once; initially 0, for no limit")
+            @Within(min = 0, max = 1_000_000)
+            Integer concurrencyLimit,
+
+            @Schema(
                     nullable = true,
                     description = "Only in a request: up to 1000 topics that the group reads from now on, beginning at"
                             + " their oldest messages")
@@ -355,6 +382,8 @@ public final class GroupJson {
                         null,
                         null,
                         null,
+                        null,
+                        null,
                         warning.orElse(null));
             }
             RetryPolicy retries = settings.retries();
@@ -368,6 +397,8 @@ public final class GroupJson {
                     DurationText.format(retries.backoffMax()),
                     EnumNames.of(retries.afterLastAttempt()),
                     retries.brakePercent(),
+                    settings.limits().rate(),
+                    settings.limits().concurrency(),
                     null,
                     warning.orElse(null));
         }
@@ -395,7 +426,9 @@ public final class GroupJson {
                     Optional.ofNullable(afterLastAttempt)
                             .map(text ->
                                     EnumNames.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
-                    Optional.ofNullable(brakePercent));
+                    Optional.ofNullable(brakePercent),
+                    Optional.ofNullable(rateLimit),
+                    Optional.ofNullable(concurrencyLimit));
         }
 
         private static Optional<Duration> span(String name, String text) {
@@ -410,6 +443,24 @@ public final class GroupJson {
             return new GroupOffsets(PartitionProgress.all(partitions, List.of()));
         }
     }
+
+    @Schema(description = "Present while a group is paused", requiredProperties = "since")
+    public record Pause(
+            @Schema(format = "date-time") String since,
+
+            @Schema(format = "date-time", description = "Absent if the pause lasts until the group is resumed")
+            String until) {
+        public static Pause of(GroupPause pause) {
+            return new Pause(
+                    pause.since().toString(),
+                    pause.until().map(Instant::toString).orElse(null));
+        }
+    }
+
+    @Schema(additionalProperties = Schema.False.class)
+    public record PauseGroup(
+            @Schema(implementation = String.class, description = "1s to 366d; by default until the group is resumed")
+            Duration duration) {}
 
     /** A request to commit an offset. */
     @Schema(

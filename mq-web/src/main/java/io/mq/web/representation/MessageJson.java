@@ -7,6 +7,7 @@ import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.web.request.Field;
@@ -30,6 +31,8 @@ public final class MessageJson {
 
     static final String HEADER_LIST = "All headers in order; present only if one is binary, null or repeated";
     static final String CREATE_TIME = "The time that the producer gave the message, in milliseconds since 1970";
+    static final String DUPLICATE =
+            "True if the Idempotency-Key is a repeat, so that nothing was stored; otherwise absent";
     static final String TOMBSTONE = "True if the payload is null rather than empty; otherwise absent";
 
     private MessageJson() {}
@@ -89,8 +92,8 @@ public final class MessageJson {
                     description = "How long the message remains deliverable after it is appended to the topic")
             Duration ttl) {
 
-        public PublishRequest toRequest(String topic) {
-            return request(topic, toRecord(), partition, durability, deadLetter, due(delay, deliverAt), ttl);
+        public PublishRequest toRequest(String topic, Optional<DeduplicationId> id) {
+            return request(topic, toRecord(), partition, durability, deadLetter, due(delay, deliverAt), ttl, id);
         }
 
         private Record toRecord() {
@@ -177,14 +180,16 @@ public final class MessageJson {
             Durability durability,
             Boolean deadLetter,
             Due due,
-            Duration ttl) {
+            Duration ttl,
+            Optional<DeduplicationId> id) {
         return new PublishRequest(
                 topic,
                 partition == null ? OptionalInt.empty() : OptionalInt.of(partition),
                 ttl == null ? message : Expiry.withTtl(message, ttl),
                 Boolean.TRUE.equals(deadLetter),
                 Optional.ofNullable(durability),
-                due);
+                due,
+                id);
     }
 
     @Schema(requiredProperties = {"topic", "partition", "timestamp", "durability"})
@@ -197,7 +202,9 @@ public final class MessageJson {
             @Schema(ref = "Durability") String durability,
 
             @Schema(description = "Replaces messageId and offset for a scheduled message")
-            String scheduleId) {
+            String scheduleId,
+
+            @Schema(description = DUPLICATE) Boolean duplicate) {
 
         public static Acknowledged of(Published published) {
             boolean isAppended = published.scheduleId().isEmpty();
@@ -208,7 +215,8 @@ public final class MessageJson {
                     isAppended ? published.offset() : null,
                     published.appendTime().toString(),
                     published.durability().name(),
-                    published.scheduleId().orElse(null));
+                    published.scheduleId().orElse(null),
+                    published.isDuplicate() ? true : null);
         }
     }
 

@@ -84,6 +84,9 @@ public final class TopicJson {
                             "The age at which the active segment is closed, so that it can be compacted: a duration, or forever")
             String compactionLagMax,
 
+            @Schema(description = "How long an Idempotency-Key is remembered: 1s to 7d; initially 5m")
+            String deduplicationWindow,
+
             @Schema(
                     nullable = true,
                     description =
@@ -125,6 +128,10 @@ public final class TopicJson {
                     .withOptional(
                             TopicSetting.COMPACTION_LAG_MAX,
                             compactionSpan("config.compactionLagMax", config.compactionLagMax))
+                    .withOptional(
+                            TopicSetting.DEDUPLICATION_WINDOW,
+                            Optional.ofNullable(config.deduplicationWindow)
+                                    .map(text -> Field.duration("config.deduplicationWindow", text)))
                     .withOptional(
                             TopicSetting.KAFKA_CONFIG,
                             Optional.ofNullable(config.kafkaConfig).flatMap(KafkaTopicConfig::fromRequest));
@@ -180,6 +187,9 @@ public final class TopicJson {
                     shownCompactionSpan(config.get(TopicSetting.TOMBSTONE_RETENTION)),
                     shownCompactionSpan(config.get(TopicSetting.COMPACTION_LAG_MIN)),
                     shownCompactionSpan(config.get(TopicSetting.COMPACTION_LAG_MAX)),
+                    config.get(TopicSetting.DEDUPLICATION_WINDOW)
+                            .map(DurationText::format)
+                            .orElse(null),
                     config.get(TopicSetting.KAFKA_CONFIG)
                             .map(KafkaTopicConfig::values)
                             .orElse(null));

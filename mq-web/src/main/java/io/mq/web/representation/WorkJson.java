@@ -3,6 +3,7 @@ package io.mq.web.representation;
 import io.mq.core.config.DurationText;
 import io.mq.core.queue.LeasedMessage;
 import io.mq.core.queue.QueuedRecord;
+import io.mq.core.queue.Selection;
 import io.mq.core.queue.Settlement;
 import io.mq.web.problem.Problem;
 import io.mq.web.representation.MessageJson.Content;
@@ -47,7 +48,14 @@ public final class WorkJson {
             @Schema(ref = "Encoding") Encoding encoding,
 
             @Schema(description = "Identifies the worker in explanations")
-            String consumerId) {}
+            String consumerId,
+
+            @Schema(description = "Lease messages with a higher mq.priority header (0 to 9, default 4) first")
+            Boolean priorityOrder) {
+        public Selection toSelection() {
+            return Selection.parse("", Boolean.TRUE.equals(priorityOrder), false);
+        }
+    }
 
     @Schema(requiredProperties = {"messages", "lease"})
     public record Received(

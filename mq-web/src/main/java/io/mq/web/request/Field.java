@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * One value in a request's path, query or body.
  *
  * @param name the name in error messages, such as {@code offset} or {@code config.retentionBytes}
- * @param type a string, an integer, a boolean, an enum (matched by {@code toString}), a timestamp or a duration
+ * @param type a string, a number, a boolean, an enum (matched by {@code toString}), a timestamp or a duration
  */
 public record Field(String name, Class<?> type, boolean isRequired, Optional<Within> bounds) {
 
@@ -111,6 +111,9 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         if (type == Long.class) {
             return wholeNumber(form, text, Long.MIN_VALUE, Long.MAX_VALUE);
         }
+        if (type == Double.class) {
+            return number(text);
+        }
         if (type == Boolean.class) {
             return parseBoolean(form, text);
         }
@@ -131,6 +134,13 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
             return " such as \"10s\"";
         }
         return type == Instant.class ? " such as \"" + TIME + "\"" : " in quotes";
+    }
+
+    private double number(String text) {
+        if (text.length() > DIGITS_MAX || !NUMBER.matcher(text).matches()) {
+            throw invalid(name, "must be a number, found " + quoted(text));
+        }
+        return Double.parseDouble(text);
     }
 
     private long wholeNumber(Form form, String text, long typeMin, long typeMax) {

@@ -15,6 +15,8 @@ import io.mq.web.representation.GroupJson.GroupConfig;
 import io.mq.web.representation.GroupJson.GroupDetails;
 import io.mq.web.representation.GroupJson.GroupList;
 import io.mq.web.representation.GroupJson.GroupOffsets;
+import io.mq.web.representation.GroupJson.Pause;
+import io.mq.web.representation.GroupJson.PauseGroup;
 import io.mq.web.representation.GroupJson.SeekGroup;
 import io.mq.web.representation.GroupJson.SoughtGroup;
 import io.mq.web.representation.PurgeJson;
@@ -121,6 +123,21 @@ public class GroupsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
         return alter(group, change);
+    }
+
+    @POST
+    @Path("{group}/pause")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Pause> pause(@PathParam("group") String group, PauseGroup pause) {
+        return responder.of(session.queues().pauseGroup(group, Optional.ofNullable(pause.duration())), Pause::of);
+    }
+
+    @POST
+    @Path("{group}/resume")
+    public CompletionStage<Response> resume(@PathParam("group") String group) {
+        return responder.of(
+                session.queues().resumeGroup(group),
+                resumed -> Response.noContent().build());
     }
 
     @DELETE

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.session.Session;
 import io.mq.web.representation.BulkJson.BatchAcknowledged;
 import io.mq.web.representation.BulkJson.Lines;
@@ -12,6 +13,7 @@ import io.mq.web.representation.MessageJson;
 import io.mq.web.representation.MessageJson.Acknowledged;
 import io.mq.web.representation.MessageJson.PublishMessage;
 import io.mq.web.request.ExtraParameters;
+import io.mq.web.request.IdempotencyKey;
 import io.mq.web.request.JsonLines;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -53,8 +55,9 @@ public class PublishResource {
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
-    public CompletionStage<Response> publish(@PathParam("topic") String topic, PublishMessage message) {
-        return publish(message.toRequest(topic));
+    public CompletionStage<Response> publish(
+            @PathParam("topic") String topic, @Context HttpHeaders headers, PublishMessage message) {
+        return publish(message.toRequest(topic, deduplicationId(headers)));
     }
 
     @POST
@@ -70,13 +73,21 @@ public class PublishResource {
             @QueryParam("deliverAt") Instant deliverAt,
             @QueryParam("ttl") Duration ttl,
             @Context UriInfo uri,
+            @Context HttpHeaders headers,
             byte[] payload) {
         Record message = new Record(
                 Optional.ofNullable(key).map(StandardCharsets.UTF_8::encode),
                 ByteBuffer.wrap(payload),
                 MessageJson.headersOf(headerParameters(uri)));
         return publish(MessageJson.request(
-                topic, message, partition, durability, deadLetter, MessageJson.due(delay, deliverAt), ttl));
+                topic,
+                message,
+                partition,
+                durability,
+                deadLetter,
+                MessageJson.due(delay, deliverAt),
+                ttl,
+                deduplicationId(headers)));
     }
 
     /** Has its own path, because {@link #publishRaw} stores a JSON Lines body as one message. */
@@ -102,10 +113,15 @@ public class PublishResource {
                         source,
                         Optional.ofNullable(durability),
                         MessageJson.due(delay, deliverAt),
+                        deduplicationId(headers),
                         responder.exchange().executor()),
                 stored -> Response.status(Response.Status.CREATED)
                         .entity(BatchAcknowledged.of(stored, lines))
                         .build());
+    }
+
+    private static Optional<DeduplicationId> deduplicationId(HttpHeaders headers) {
+        return IdempotencyKey.parse(headers.getRequestHeader(IdempotencyKey.HEADER));
     }
 
     static Map<String, String> headerParameters(UriInfo uri) {

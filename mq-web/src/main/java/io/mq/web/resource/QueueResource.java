@@ -100,11 +100,12 @@ public class QueueResource {
             @Context HttpServletRequest http,
             Receive input) {
         WorkRequest request = new WorkRequest(
-                topic,
-                group,
-                Objects.requireNonNullElse(input.consumerId(), ""),
-                OriginAttribute.get(http).address(),
-                Optional.ofNullable(input.lease()));
+                        topic,
+                        group,
+                        Objects.requireNonNullElse(input.consumerId(), ""),
+                        OriginAttribute.get(http).address(),
+                        Optional.ofNullable(input.lease()))
+                .withSelection(input.toSelection());
         Encoding encoding = Objects.requireNonNullElse(input.encoding(), Encoding.BASE64);
         Duration wait = Objects.requireNonNullElse(input.waitTime(), Duration.ZERO);
         int max = Objects.requireNonNullElse(input.max(), 1);

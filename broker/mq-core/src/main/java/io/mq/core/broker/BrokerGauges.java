@@ -173,7 +173,13 @@ final class BrokerGauges implements Gauges {
             partitions.forEach(each -> sums.merge(each.topic(), each, PartitionReading::plus));
             partitions = List.copyOf(sums.values());
         }
-        return new GroupReading(group.group(), group.kind(), presenceOf(group), partitions, group.queues());
+        return new GroupReading(
+                group.group(),
+                group.kind(),
+                presenceOf(group),
+                partitions,
+                group.queues(),
+                group.settings().limits());
     }
 
     /** The lag of a filtered log group also falls without a consumer, so only its commits count as progress. */

@@ -2,6 +2,7 @@ package io.mq.core.overview;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.GroupPause;
 import io.mq.core.overview.Concern.Kind;
 import io.mq.core.overview.Concern.Severity;
 import io.mq.core.overview.Concern.Subject;
@@ -152,7 +153,17 @@ public final class Attention {
                     () -> sentence("Group", group.name(), problems.get(0)),
                     subject));
         }
-        if (stall.isEmpty() && lag.ageMillis() >= LAG_INFO_THRESHOLD.toMillis()) {
+        Optional<GroupPause> pause = group.limits().pause();
+        if (pause.isPresent()) {
+            // A pause has no kind of its own, because generated clients reject new values.
+            concerns.add(new Concern(
+                    Severity.INFO,
+                    Kind.LAG,
+                    lag.messages(),
+                    () -> "Group '%s' is %s, with %s waiting."
+                            .formatted(group.name(), pause.get().describe(), counted(lag.messages(), "message")),
+                    subject));
+        } else if (stall.isEmpty() && lag.ageMillis() >= LAG_INFO_THRESHOLD.toMillis()) {
             Lag.Trend trend = group.trend();
             boolean isPressing = lag.ageMillis() >= LAG_WARNING_THRESHOLD.toMillis()
                     || (lag.messages() >= LARGE_LAG && trend != Lag.Trend.FALLING);

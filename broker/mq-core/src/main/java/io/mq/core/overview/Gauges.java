@@ -1,6 +1,7 @@
 package io.mq.core.overview;
 
 import io.mq.core.cluster.ClusterDescription;
+import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.QueueStatistics;
@@ -33,7 +34,8 @@ public interface Gauges {
             GroupRecord.Kind kind,
             NodeReport.Presence presence,
             List<PartitionReading> partitions,
-            List<QueueStatistics> queues) {}
+            List<QueueStatistics> queues,
+            DeliveryLimits limits) {}
 
     /**
      * @param partition {@link #ALL} for the sum of a topic's partitions

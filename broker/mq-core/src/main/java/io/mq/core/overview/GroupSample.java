@@ -1,5 +1,6 @@
 package io.mq.core.overview;
 
+import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.queue.QueueStatistics;
@@ -15,7 +16,8 @@ public record GroupSample(
         GroupRecord.Kind kind,
         NodeReport.Presence presence,
         List<Partition> partitions,
-        List<QueueStatistics> queues) {
+        List<QueueStatistics> queues,
+        DeliveryLimits limits) {
 
     public enum State {
         /** The group has at least one {@link Stall}. */
@@ -76,7 +78,8 @@ public record GroupSample(
                 partitions.stream()
                         .filter(partition -> isKept.test(partition.now.topic()))
                         .toList(),
-                queues.stream().filter(queue -> isKept.test(queue.topic())).toList());
+                queues.stream().filter(queue -> isKept.test(queue.topic())).toList(),
+                limits);
     }
 
     public List<String> topics() {

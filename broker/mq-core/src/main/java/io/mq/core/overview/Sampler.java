@@ -183,6 +183,6 @@ public final class Sampler {
             partitions.add(
                     new GroupSample.Partition(now, before, rates.consumed().getOrDefault(key, 0.0)));
         }
-        return new GroupSample(group.name(), group.kind(), presence, partitions, group.queues());
+        return new GroupSample(group.name(), group.kind(), presence, partitions, group.queues(), group.limits());
     }
 }

@@ -8,6 +8,7 @@ import static io.mq.core.session.ApiOperation.Route.GROUP;
 import static io.mq.core.session.ApiOperation.Route.LOCAL;
 import static io.mq.core.session.ApiOperation.Route.MEMBER;
 import static io.mq.core.session.ApiOperation.Route.MESSAGES;
+import static io.mq.core.session.ApiOperation.Route.RECEIVER;
 import static io.mq.core.session.ApiOperation.Route.SUBSCRIBER;
 import static io.mq.core.session.ApiOperation.Route.TRANSACTION;
 
@@ -58,6 +59,8 @@ public enum ApiOperation {
     DESCRIBE_GROUP(rpc(GROUP, "DescribeConsumerGroup", BY_SESSION), rest(GROUP, "GET groups/{group}")),
     ALTER_GROUP(
             rpc(GROUP, "AlterConsumerGroup", BY_SESSION), rest(GROUP, "PATCH groups/{group}", "PUT groups/{group}")),
+    PAUSE_GROUP(rpc(GROUP, "PauseConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/pause")),
+    RESUME_GROUP(rpc(GROUP, "ResumeConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/resume")),
     DELETE_GROUP(rpc(GROUP, "DeleteConsumerGroup", BY_SESSION), rest(GROUP, "DELETE groups/{group}")),
     PURGE_GROUP(rpc(CATALOG, "PurgeConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/purge")),
     FETCH_OFFSETS(rpc(GROUP, "FetchOffsets", BY_SESSION), rest(GROUP, "GET groups/{group}/offsets")),
@@ -68,7 +71,7 @@ public enum ApiOperation {
             rpc(GROUP, "ExplainDelivery", BY_SESSION), rest(GROUP, "GET topics/{topic}/groups/{group}/explain")),
 
     // Queues
-    RECEIVE(rpc(MESSAGES, "Receive", BY_SESSION), rest(MESSAGES, "POST topics/{topic}/groups/{group}/receive")),
+    RECEIVE(rpc(RECEIVER, "Receive", BY_SESSION), rest(RECEIVER, "POST topics/{topic}/groups/{group}/receive")),
     SETTLE(rpc(MESSAGES, "Settle", BY_SESSION), rest(MESSAGES, "POST topics/{topic}/groups/{group}/settle")),
     LIST_QUEUED_MESSAGES(
             rpc(MESSAGES, "ListQueuedMessages", BY_SESSION),
@@ -163,6 +166,8 @@ public enum ApiOperation {
         MESSAGES,
         /** The coordinator of the group in the request's {@code consumer_group}, or in the path's {@code {group}}. */
         GROUP,
+        /** As {@link #GROUP} if the group has a rate limit or a concurrency limit, otherwise as {@link #MESSAGES}. */
+        RECEIVER,
         /** A node that can deliver the topic's messages to the group. */
         SUBSCRIBER,
         /** As {@link #MEMBER} in queue mode. Otherwise the requested shard's leader, or as {@link #SUBSCRIBER}. */

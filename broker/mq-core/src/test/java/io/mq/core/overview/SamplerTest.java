@@ -2,6 +2,8 @@ package io.mq.core.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -30,6 +32,7 @@ class SamplerTest {
     private Traffic own = Traffic.NONE;
     private Map<String, NodeReport> reports = Map.of();
     private long seconds;
+    private DeliveryLimits limits = DeliveryLimits.NONE;
     private final Sampler sampler = new Sampler(
             "n1",
             new SetGauges(),
@@ -67,7 +70,8 @@ class SamplerTest {
                             NOBODY,
                             List.of(new PartitionReading(
                                     "t", 0, 9_000 - lags.get(name).messages(), lags.get(name))),
-                            List.of()))
+                            List.of(),
+                            limits))
                     .toList();
         }
 
@@ -233,5 +237,18 @@ class SamplerTest {
         assertThat(new Attention(sampleAfter(0)).concerns())
                 .extracting(concern -> concern.subject().group().orElseThrow())
                 .containsExactly("large", "small", "large");
+    }
+
+    @Test
+    void pausedGroupIsShownButIsNoProblem() {
+        limits = new DeliveryLimits(0, 0, Optional.of(GroupPause.starting(0, Optional.empty())));
+        setLag("a", 5_000, 3600);
+
+        Attention attention = new Attention(sampleAfter(0));
+
+        assertThat(attention.severity()).isEqualTo(Concern.Severity.INFO);
+        assertThat(attention.concerns())
+                .extracting(concern -> concern.text().get())
+                .containsExactly("Group 'a' is paused until it is resumed, with 5,000 messages waiting.");
     }
 }
