@@ -1,0 +1,127 @@
+"""The client for asyncio, which the blocking client wraps."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal
+
+from . import _proto as pb
+from ._connection import Connection
+from ._consumer import AsyncConsumer
+from ._handler import Handler
+from ._messages import Published
+from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
+from ._outgoing import Outgoing, Payload
+from ._publisher import Publisher
+from ._times import Seconds, duration
+from ._worker import AsyncWorker
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class AsyncClient:
+    """A client for one event loop. It connects at its first use, to any one of the addresses."""
+
+    def __init__(self, addresses: str | Sequence[str] = "localhost:50051", **options: Unpack[ClientOptions]) -> None:
+        _check_names(options, ClientOptions)
+        self._connection = Connection(addresses, options)
+        self._publisher = Publisher(self._connection, options.get("buffer_bytes", 16 * 1024 * 1024))
+        self._workers: set[AsyncWorker] = set()
+        self._consumers: set[AsyncConsumer] = set()
+
+    async def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Published:
+        """Returns once the message is stored. A dict or list is sent as JSON. Concurrent calls share batches."""
+        return await self._submit(Outgoing(topic, payload, **options), enqueued=False)
+
+    async def enqueue(
+        self, topic: str, payload: Payload, **options: Unpack[PublishOptions]
+    ) -> asyncio.Future[Published]:
+        """Publishes in the background, and waits only while the buffer is full. The future may be ignored."""
+        future = self._submit(Outgoing(topic, payload, **options), enqueued=True)
+        await self._publisher.wait_for_room()
+        return future
+
+    async def flush(self) -> None:
+        """Waits for all earlier messages. Raises the first failure of an enqueued message since the last flush."""
+        await self._publisher.flush()
+
+    def worker(self, topic: str, group: str, handler: Handler, **options: Unpack[WorkerOptions]) -> AsyncWorker:
+        """Starts a worker in a queue group. It acks a job if the handler returns, and nacks it if the handler raises.
+
+        A coroutine function runs on the event loop and must not block it. Any other handler runs on a thread.
+        """
+        worker = AsyncWorker(self._connection, topic, group, handler, **options)
+        self._workers.add(worker)
+        worker._task.add_done_callback(lambda _: self._workers.discard(worker))
+        return worker
+
+    def consumer(self, topic: str, group: str, **options: Unpack[ConsumerOptions]) -> AsyncConsumer:
+        """Joins a log group, whose members share the topic's partitions and read each in order."""
+        consumer = AsyncConsumer(self._connection, topic, group, **options)
+        self._consumers.add(consumer)
+        consumer._task.add_done_callback(lambda _: self._consumers.discard(consumer))
+        return consumer
+
+    async def create_topic(self, name: str, *, partitions: int = 1, **settings: Unpack[TopicSettings]) -> None:
+        """Creates a topic. Also succeeds if it exists with the same settings."""
+        request = pb.CreateTopicRequest(name=name, partitions=partitions, config=_fields(settings, TopicSettings))
+        await self._connection.call("CreateTopic", request, pb.CreateTopicResponse)
+
+    async def create_group(
+        self, topic: str, group: str, *, mode: Literal["queue", "log"] = "queue", **settings: Unpack[GroupSettings]
+    ) -> None:
+        """Creates a group that starts at the topic's oldest message, or adds the topic and settings to the group."""
+        fields = {"ack_mode": mode.upper(), **_fields(settings, GroupSettings)}
+        request = pb.AlterConsumerGroupRequest(consumer_group=group, topics=[topic], settings=fields)
+        await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
+
+    async def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
+        """Changes the given settings, and keeps the others."""
+        request = pb.AlterConsumerGroupRequest(consumer_group=group, settings=_fields(settings, GroupSettings))
+        await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
+
+    async def pause_group(self, group: str, period: Seconds | None = None) -> None:
+        """Stops deliveries for a period, or until `resume_group`. Workers finish the jobs that they hold."""
+        request = pb.PauseConsumerGroupRequest(consumer_group=group, duration=duration("period", period))
+        await self._connection.call("PauseConsumerGroup", request, pb.GroupPause)
+
+    async def resume_group(self, group: str) -> None:
+        """Ends a pause. Also succeeds if the group is not paused."""
+        request = pb.ResumeConsumerGroupRequest(consumer_group=group)
+        await self._connection.call("ResumeConsumerGroup", request, pb.ResumeConsumerGroupResponse)
+
+    async def close(self) -> None:
+        """Drains the workers, closes the consumers, flushes and disconnects. Raises what `flush` would."""
+        try:
+            for worker in self._workers:
+                worker.stop()
+            await asyncio.gather(*(each._task for each in self._workers), *(each.close() for each in self._consumers))
+            await self._publisher.close()
+        finally:
+            await self._connection.close()
+
+    async def __aenter__(self) -> AsyncClient:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    def _submit(self, message: Outgoing, *, enqueued: bool) -> asyncio.Future[Published]:
+        loop = asyncio.get_running_loop()
+        future: asyncio.Future[Published] = loop.create_future()
+        self._publisher.submit(loop, message, future, enqueued=enqueued)
+        return future
+
+
+def _check_names(options: Mapping[str, object], declared: Any) -> None:
+    for name in options:
+        if name not in declared.__annotations__:
+            raise TypeError(f"unknown option {name!r}; expected one of {', '.join(declared.__annotations__)}")
+
+
+def _fields(settings: Mapping[str, Any], declared: Any) -> dict[str, Any]:
+    _check_names(settings, declared)
+    types = declared.__annotations__
+    return {name: duration(name, value) if types[name] == Seconds else value for name, value in settings.items()}

@@ -1,0 +1,130 @@
+"""Makes authenticated calls, and turns their failures into MqError."""
+
+import asyncio
+import math
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager, suppress
+from time import monotonic
+from typing import Generic, TypeVar
+
+import grpc
+from google.protobuf.message import Message
+
+from ._credentials import Credentials
+from ._errors import MqError, UnavailableError, closed, from_status, unavailable
+from ._nodes import Nodes, parse_addresses
+from ._options import ClientOptions
+from ._retry import retry
+from ._times import seconds
+
+R = TypeVar("R", bound=Message)
+_SERVICE = "/mq.MessageQueueService/"
+
+
+class Stream(Generic[R]):
+    """An open call. Sending never waits, so the caller must bound what it sends."""
+
+    def __init__(self, call: grpc.aio.StreamStreamCall, response: type[R]) -> None:
+        self.unwritten = 0
+        self.on_written: Callable[[], None] = lambda: None
+        self._call = call
+        self._response = response
+        self._requests: asyncio.Queue[Message | None] = asyncio.Queue()
+        self._writer = asyncio.create_task(self._write())
+        self._cancelled = False
+
+    def send(self, request: Message) -> None:
+        self.unwritten += 1
+        self._requests.put_nowait(request)
+
+    def half_close(self) -> None:
+        self._requests.put_nowait(None)
+
+    def cancel(self) -> None:
+        self._cancelled = True
+        self._call.cancel()
+        self._writer.cancel()
+
+    async def read(self, timeout: float | None = None) -> R:
+        timer = None if timeout is None else asyncio.get_running_loop().call_later(timeout, self.cancel)
+        try:
+            response = await self._call.read()
+        except asyncio.CancelledError:
+            if self._cancelled:
+                raise unavailable("the node has stopped responding") from None
+            raise
+        finally:
+            if timer:
+                timer.cancel()
+        if response is grpc.aio.EOF:
+            raise unavailable("the node has ended the stream")
+        return _decode(self._response, response)
+
+    async def _write(self) -> None:
+        # A write fails only if the call has ended, which `read` reports with the cause.
+        with suppress(grpc.RpcError, grpc.aio.BaseError, asyncio.InvalidStateError):
+            while (request := await self._requests.get()) is not None:
+                await self._call.write(request.SerializeToString())
+                self.unwritten -= 1
+                self.on_written()
+            await self._call.done_writing()
+
+
+class Connection:
+    def __init__(self, addresses: str | Sequence[str], options: ClientOptions) -> None:
+        parsed = parse_addresses(addresses)
+        self.timeout = seconds("timeout", options.get("timeout", 60))
+        self._credentials = Credentials(parsed, options)
+        self._nodes = Nodes(parsed, self._credentials.tls, seconds("keepalive", options.get("keepalive", 5)))
+
+    async def call(
+        self, method: str, request: Message, response: type[R],
+        deadline: float | None = None, idempotent_until: float = math.inf,
+    ) -> R:
+        """Makes a unary call, with retries."""
+        until = monotonic() + self.timeout if deadline is None else deadline
+        encoded = request.SerializeToString()
+
+        async def attempt() -> R:
+            metadata = await self._credentials.metadata(until - monotonic())
+            async with self._channel() as channel:
+                call = channel.unary_unary(_SERVICE + method)
+                return _decode(response, await call(encoded, metadata=metadata, timeout=until - monotonic()))
+
+        return await retry(attempt, until, idempotent_until)
+
+    @asynccontextmanager
+    async def stream(self, method: str, response: type[R]) -> AsyncIterator[Stream[R]]:
+        metadata = await self._credentials.metadata(self.timeout)
+        async with self._channel() as channel:
+            stream = Stream(channel.stream_stream(_SERVICE + method)(metadata=metadata), response)
+            try:
+                yield stream
+            finally:
+                stream.cancel()
+
+    async def close(self) -> None:
+        await self._nodes.close()
+
+    @asynccontextmanager
+    async def _channel(self) -> AsyncIterator[grpc.aio.Channel]:
+        channel = await self._nodes.pick()
+        try:
+            yield channel
+        except asyncio.CancelledError:
+            if not self._nodes.closed:
+                raise
+            # Closing a channel cancels its calls, which must not look as if the caller's task was cancelled.
+            error = closed()
+            error.outcome_unknown = True
+            raise error from None
+        except (grpc.aio.AioRpcError, MqError) as failure:
+            error = failure if isinstance(failure, MqError) else from_status(failure)
+            if isinstance(error, UnavailableError):
+                self._nodes.avoid(channel)
+            raise error from None
+
+
+def _decode(message_type: type[R], encoded: bytes) -> R:
+    message: R = message_type.FromString(encoded)
+    return message

@@ -1,0 +1,60 @@
+"""TLS and the authorization header."""
+
+import asyncio
+import base64
+import ipaddress
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+import grpc
+
+from ._errors import unavailable
+from ._options import ClientOptions, Tls
+
+
+class Credentials:
+    def __init__(self, addresses: Sequence[str], options: ClientOptions) -> None:
+        self.tls = _channel_credentials(options.get("tls", False))
+        user, password, token = options.get("user"), options.get("password"), options.get("token")
+        if (user is None) != (password is None) or (user is not None and token is not None):
+            raise ValueError("give either a user and a password, or a token")
+        may_sign_in = self.tls or options.get("allow_plaintext_sign_in") or all(map(_is_loopback, addresses))
+        if (user is not None or token is not None) and not may_sign_in:
+            raise ValueError("passwords and tokens are not sent to another machine in plain text; set tls")
+        self._provider = token if callable(token) else None
+        self._header = _bearer(token) if isinstance(token, str) else None
+        if user is not None:
+            self._header = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
+
+    async def metadata(self, timeout: float) -> tuple[tuple[str, str], ...]:
+        header = self._header
+        if self._provider:
+            try:
+                header = _bearer(await asyncio.wait_for(asyncio.to_thread(self._provider), timeout))
+            except Exception as error:
+                raise unavailable(f"cannot obtain a token: {error!r}") from error
+        return (("authorization", header),) if header else ()
+
+
+def _channel_credentials(tls: Tls | bool) -> object:
+    if not isinstance(tls, Tls):
+        return grpc.ssl_channel_credentials() if tls else None
+    if (tls.certificate is None) != (tls.key is None):
+        raise ValueError("a client certificate needs both certificate and key")
+    paths = (tls.ca, tls.key, tls.certificate)
+    return grpc.ssl_channel_credentials(*(None if path is None else Path(path).read_bytes() for path in paths))
+
+
+def _bearer(token: str) -> str:
+    if not re.fullmatch("[!-~]+", token):
+        raise ValueError("a token must consist of visible ASCII characters; check it for a trailing newline")
+    return "Bearer " + token
+
+
+def _is_loopback(address: str) -> bool:
+    host = address.rpartition(":")[0].strip("[]")
+    try:
+        return host == "localhost" or ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return False

@@ -1,0 +1,118 @@
+"""Validates and encodes messages and batches. See docs/reference/batches.md."""
+
+import asyncio
+import concurrent.futures
+import json
+import math
+import struct
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import Any
+
+from . import _proto as pb
+from ._hashes import crc32c
+from ._messages import Published
+from ._times import Seconds, duration, seconds, timestamp
+
+Payload = bytes | bytearray | memoryview | str | Mapping[str, Any] | list[Any]
+
+_MAGIC = 0x0142514D
+_NO_TTL = 0x4C54544E
+# The tags of Records.records; of Record.payload, headers and key; and of a map entry's fields.
+_RECORD, _PAYLOAD, _HEADER, _KEY, _NAME, _VALUE = 0x0A, 0x12, 0x1A, 0x32, 0x0A, 0x12
+
+
+class Outgoing:
+    """A message that waits to be stored. It is encoded at once, so the caller may reuse its buffers."""
+
+    __slots__ = ("topic", "key", "size", "record", "expires", "request", "future", "enqueued", "number", "deadline")
+
+    # The publisher sets these when it accepts the message.
+    future: asyncio.Future[Published] | concurrent.futures.Future[Published]
+    enqueued: bool
+    number: int
+    deadline: float
+
+    def __init__(
+        self, topic: str, payload: Payload, *, key: bytes | str | None = None, headers: Mapping[str, str] | None = None,
+        delay: Seconds | None = None, deliver_at: datetime | None = None, ttl: Seconds | None = None,
+        priority: int | None = None, deduplication_id: str | None = None,
+    ) -> None:
+        if not isinstance(topic, str):
+            raise TypeError(f"topic must be a string, but is {topic!r}")
+        self.topic = topic
+        self.key = None if key is None else _to_bytes(key)
+        body = _to_bytes(payload)
+        all_headers = _headers(headers, ttl, priority)
+        self.expires = "mq.ttl" in all_headers or "mq.expires" in all_headers
+        self.size = len(body) + len(self.key or b"")
+        # Building a protobuf object for each record would take several times as long.
+        record = _field(_PAYLOAD, body)
+        for name, value in all_headers.items():
+            if not isinstance(name, str) or not isinstance(value, str):
+                raise TypeError(f"the name and value of header {name!r} must be strings")
+            encoded_name, encoded_value = name.encode(), value.encode()
+            record += _field(_HEADER, _field(_NAME, encoded_name) + _field(_VALUE, encoded_value))
+            self.size += len(encoded_name) + len(encoded_value)
+        if self.key is not None:
+            record += _field(_KEY, self.key)
+
+        # A due time or an id would apply to a whole batch, so such a message gets a request of its own.
+        self.request: pb.PublishRequest | None = None
+        if delay is None and deliver_at is None and deduplication_id is None:
+            self.record = _field(_RECORD, record)
+            return
+        if delay is not None and deliver_at is not None:
+            raise ValueError("give either delay or deliver_at")
+        if deduplication_id == "":
+            raise ValueError("deduplication_id must not be empty")
+        self.record = b""
+        self.request = pb.PublishRequest(
+            topic=topic, payload=body, key=self.key, headers=all_headers,
+            delay=duration("delay", delay), deliver_at=timestamp(deliver_at), deduplication_id=deduplication_id,
+        )
+
+
+def encode_batch(messages: Sequence[Outgoing]) -> pb.RecordBatch:
+    records = b"".join([message.record for message in messages])
+    return pb.RecordBatch(
+        magic=_MAGIC,
+        leader_epoch=0 if any(message.expires for message in messages) else _NO_TTL,
+        count=len(messages),
+        uncompressed_size=len(records),
+        records_crc=crc32c(struct.pack("<III", len(messages), 0, len(records)) + records),
+        records=records,
+    )
+
+
+def _headers(given: Mapping[str, str] | None, ttl: Seconds | None, priority: int | None) -> dict[str, str]:
+    headers = dict(given) if given else {}
+    if ttl is not None:
+        if not ttl:
+            raise ValueError("ttl must be positive")
+        headers["mq.ttl"] = str(math.ceil(seconds("ttl", ttl) * 1000))
+    if priority is not None:
+        if priority not in range(10):
+            raise ValueError(f"priority must be from 0 to 9, but is {priority!r}")
+        headers["mq.priority"] = str(int(priority))
+    return headers
+
+
+def _to_bytes(value: Payload) -> bytes:
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return bytes(value)
+    if isinstance(value, str):
+        return value.encode()
+    if isinstance(value, (Mapping, list)):
+        plain = value if isinstance(value, list) else dict(value)
+        return json.dumps(plain, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode()
+    raise TypeError(f"expected bytes, a string, a dict or a list, but got {type(value).__name__}")
+
+
+def _field(tag: int, content: bytes) -> bytes:
+    head, length = [tag], len(content)
+    while length > 0x7F:
+        head.append(length & 0x7F | 0x80)
+        length >>= 7
+    head.append(length)
+    return bytes(head) + content

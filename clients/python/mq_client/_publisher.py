@@ -1,0 +1,116 @@
+"""The buffer of unconfirmed messages, with back-pressure and flushing."""
+
+import asyncio
+import concurrent.futures
+import threading
+from dataclasses import dataclass
+from time import monotonic
+
+from ._batcher import TopicBatcher
+from ._connection import Connection
+from ._errors import closed
+from ._messages import Published
+from ._outgoing import Outgoing
+
+# Roughly the memory of a message's objects and future, so that the limit also bounds tiny messages.
+_OVERHEAD_BYTES = 1024
+
+
+@dataclass(eq=False)
+class _Flush:
+    last_number: int
+    remaining: int
+    done: asyncio.Event
+
+
+class Publisher:
+    """Confined to the event loop, except for `submit`: a thread switch for each message would limit the rate."""
+
+    def __init__(self, connection: Connection, buffer_bytes: int) -> None:
+        if buffer_bytes < 1:
+            raise ValueError(f"buffer_bytes must be positive, but is {buffer_bytes}")
+        self._connection = connection
+        self._buffer_bytes = buffer_bytes
+        self._topics: dict[str, TopicBatcher] = {}
+        self._flushes: list[_Flush] = []
+        self._room = asyncio.Event()
+        self._failure: Exception | None = None
+        self._finished = self._finished_bytes = 0
+
+        self._submit_lock = threading.Lock()  # Guards the fields below.
+        self._inbox: list[Outgoing] = []
+        self._submitted = self._submitted_bytes = 0
+        self._closed = False
+
+    def submit(
+        self, loop: asyncio.AbstractEventLoop, message: Outgoing,
+        future: asyncio.Future[Published] | concurrent.futures.Future[Published], *, enqueued: bool,
+    ) -> None:
+        """Accepts a message even if the buffer is full, so that messages keep the order of the calls."""
+        message.future, message.enqueued = future, enqueued
+        message.deadline = monotonic() + self._connection.timeout
+        with self._submit_lock:
+            if self._closed:
+                raise closed()
+            if not self._inbox:
+                loop.call_soon_threadsafe(self._distribute)
+            message.number = self._submitted = self._submitted + 1
+            self._submitted_bytes += message.size + _OVERHEAD_BYTES
+            self._inbox.append(message)
+
+    def is_full(self) -> bool:
+        return self._submitted_bytes - self._finished_bytes >= self._buffer_bytes
+
+    async def wait_for_room(self) -> None:
+        while self.is_full():
+            self._room.clear()
+            await self._room.wait()
+
+    async def flush(self) -> None:
+        with self._submit_lock:
+            flush = _Flush(self._submitted, self._submitted - self._finished, asyncio.Event())
+        if flush.remaining:
+            self._flushes.append(flush)
+            try:
+                await flush.done.wait()
+            finally:
+                self._flushes.remove(flush)
+        failure = self._failure
+        # A concurrent flush covers the failed message too, and must not report success.
+        if not self._flushes:
+            self._failure = None
+        if failure:
+            raise failure
+
+    async def close(self) -> None:
+        with self._submit_lock:
+            self._closed = True
+        await self.flush()
+
+    def _distribute(self) -> None:
+        with self._submit_lock:
+            messages, self._inbox = self._inbox, []
+        for message in messages:
+            if message.topic not in self._topics:
+                self._topics[message.topic] = TopicBatcher(self._connection, message.topic, self._finish)
+            self._topics[message.topic].add(message)
+
+    def _finish(self, message: Outgoing, outcome: Published | Exception) -> None:
+        self._finished += 1
+        self._finished_bytes += message.size + _OVERHEAD_BYTES
+        self._room.set()
+        for flush in self._flushes:
+            if message.number <= flush.last_number:
+                flush.remaining -= 1
+                if not flush.remaining:
+                    flush.done.set()
+        try:
+            if isinstance(outcome, Published):
+                message.future.set_result(outcome)
+                return
+            if message.enqueued:
+                self._failure = self._failure or outcome
+            message.future.set_exception(outcome)
+            message.future.exception()  # `flush` reports it, so asyncio need not log it for each ignored future.
+        except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
+            pass  # The caller has cancelled the future, which does not withdraw the message.

@@ -1,0 +1,71 @@
+"""When to repeat a call or reopen a stream."""
+
+import asyncio
+import logging
+import math
+import random
+from collections.abc import Awaitable, Callable
+from time import monotonic
+from typing import TypeVar
+
+from ._errors import AuthenticationError, LimitError, MqError, UnavailableError
+
+T = TypeVar("T")
+log = logging.getLogger("mq_client")
+
+# The longest delay leaves time to resume within 2 s after a node is ready.
+_DELAYS_SECONDS = (0.05, 0.1, 0.2, 0.4)
+# A stream that lasted this long was accepted, even if it had nothing to deliver.
+_ACCEPTED_SECONDS = 5.0
+# A long outage should be visible without flooding the log.
+_WARNING_INTERVAL_SECONDS = 30.0
+
+
+def _delay(failures: int, error: MqError) -> float:
+    delay = _DELAYS_SECONDS[min(failures, len(_DELAYS_SECONDS) - 1)] * random.uniform(0.8, 1.2)
+    # The advice of an unavailable node does not apply to the next node.
+    return max(delay, error.retry_after) if isinstance(error, LimitError) else delay
+
+
+async def retry(attempt: Callable[[], Awaitable[T]], deadline: float, idempotent_until: float = math.inf) -> T:
+    """Repeats `attempt` until the deadline, or only until `idempotent_until` once it may have taken effect."""
+    if monotonic() >= deadline:
+        raise UnavailableError("DEADLINE_EXCEEDED", "the timeout passed before the request could be sent", True)
+    failures, unknown = 0, False
+    while True:
+        try:
+            return await attempt()
+        except MqError as error:
+            unknown = error.outcome_unknown = unknown or error.outcome_unknown
+            delay = _delay(failures, error)
+            lasting = error.reason == "LIMIT_REACHED" or (error.reason == "QUOTA_EXCEEDED" and not error.retry_after)
+            until = min(deadline, idempotent_until) if unknown else deadline
+            if lasting or not error.retryable or monotonic() + delay >= until:
+                raise
+        failures += 1
+        await asyncio.sleep(delay)
+
+
+class Reconnects:
+    """Paces the successive streams of a worker or consumer."""
+
+    def __init__(self, name: str) -> None:
+        self.accepted = False
+        self._name = name
+        self._started = monotonic()
+        self._warned = -math.inf
+        self._failures = 0
+
+    async def pause_or_raise(self, error: MqError) -> None:
+        now = monotonic()
+        accepted = self.accepted or now - self._started > _ACCEPTED_SECONDS
+        # An expired token may have a successor. Only a late attempt of this same member can have fenced it.
+        expired = accepted and isinstance(error, AuthenticationError)
+        if not (error.retryable or expired or error.reason in ("SUBSCRIBER_STALLED", "MEMBER_FENCED")):
+            raise error
+        if now - self._warned > _WARNING_INTERVAL_SECONDS:
+            self._warned = now
+            log.warning("%s is reconnecting after %s", self._name, error)
+        self._failures = 0 if accepted else self._failures + 1
+        await asyncio.sleep(_delay(self._failures, error))
+        self.accepted, self._started = False, monotonic()
