@@ -1,0 +1,34 @@
+// Checks for callers without TypeScript, and for what types cannot express.
+
+/** A longer timer would fire at once. */
+export const TIMER_MILLIS_MAX = 2 ** 31 - 1;
+
+export function checkInteger(name: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
+  if (!Number.isInteger(value) || value < min || value > max) {
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+    throw new RangeError(`${name} must be an integer ${range}, but is ${value}`);
+  }
+  return value;
+}
+
+export function checkMillis(name: string, value: number): number {
+  if (!Number.isFinite(value) || value < 0) {
+    throw new RangeError(`${name} must be a finite number of milliseconds and not negative, but is ${value}`);
+  }
+  return value;
+}
+
+export function checkName(name: string, value: unknown): string {
+  if (typeof value !== 'string' || value === '') throw new TypeError(`${name} must be a string that is not empty`);
+  return value;
+}
+
+export function checkChoice<T>(name: string, value: T, choices: readonly T[]): T {
+  if (!choices.includes(value)) throw new RangeError(`${name} must be ${choices.join(' or ')}, but is ${String(value)}`);
+  return value;
+}
+
+/** Takes what remains after the known options are destructured, so that a misspelled option is not ignored. */
+export function checkNoOthers(others: Record<string, never>): void {
+  for (const name in others) throw new TypeError(`unknown option '${name}'`);
+}

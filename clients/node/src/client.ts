@@ -1,0 +1,101 @@
+import { checkChoice, checkInteger, checkName } from './checks';
+import { Connection } from './connection';
+import { Consumer } from './consumer';
+import type { Handler, Payload, Published } from './messages';
+import type { ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions } from './options';
+import { Outgoing } from './outgoing';
+import * as pb from './proto';
+import { Publisher } from './publisher';
+import { groupSettings, topicRequest } from './settings';
+import { Worker } from './worker';
+
+/** A client of mq. It connects at its first use, to any one of the addresses. */
+export class Client {
+  readonly #connection: Connection;
+  readonly #publisher: Publisher;
+  readonly #workers = new Set<Worker>();
+  readonly #consumers = new Set<Consumer>();
+
+  constructor(addresses: string | readonly string[] = 'localhost:50051', options: ClientOptions = {}) {
+    const { bufferBytes = 16 * 1024 * 1024, ...connectionOptions } = options;
+    this.#connection = new Connection(addresses, connectionOptions);
+    this.#publisher = new Publisher(this.#connection, checkInteger('bufferBytes', bufferBytes, 1));
+  }
+
+  /** Resolves once the message is stored. Concurrent calls share batches. */
+  async publish(topic: string, payload: Payload, options?: PublishOptions): Promise<Published> {
+    return this.#publisher.publish(new Outgoing(topic, payload, options));
+  }
+
+  /** Publishes in the background, and waits only while the buffer is full. `stored` may be ignored. */
+  async enqueue(topic: string, payload: Payload, options?: PublishOptions): Promise<{ stored: Promise<Published> }> {
+    return this.#publisher.enqueue(new Outgoing(topic, payload, options));
+  }
+
+  /** Waits for all earlier messages. Rejects with the first failure of an enqueued message since the last flush. */
+  flush(): Promise<void> {
+    return this.#publisher.flush();
+  }
+
+  /** Starts a worker in a queue group. It acks a job if the handler returns, and nacks it if the handler throws. */
+  worker<Data = unknown>(topic: string, group: string, handler: Handler<Data>, options: WorkerOptions = {}): Worker {
+    const worker = new Worker(this.#connection, topic, group, handler as Handler, options);
+    this.#workers.add(worker);
+    void worker.ended.then(() => this.#workers.delete(worker));
+    return worker;
+  }
+
+  /** Creates a member of a log group, whose members share the topic's partitions and read each in order. */
+  consumer<Data = unknown>(topic: string, group: string, options: ConsumerOptions = {}): Consumer<Data> {
+    const consumer = new Consumer<Data>(this.#connection, topic, group, options, () => {
+      this.#consumers.delete(consumer);
+    });
+    this.#consumers.add(consumer);
+    return consumer;
+  }
+
+  /** Creates a topic. Also succeeds if it exists with the same settings. */
+  async createTopic(name: string, settings: TopicSettings = {}): Promise<void> {
+    await this.#connection.call(pb.service.CreateTopic, topicRequest(name, settings));
+  }
+
+  /** Creates a group that starts at the topic's oldest message, or adds the topic and settings to the group. */
+  async createGroup(topic: string, group: string, options: GroupSettings & { mode?: 'queue' | 'log' } = {}): Promise<void> {
+    const { mode = 'queue', ...settings } = options;
+    const ackMode = checkChoice('mode', mode, ['queue', 'log']) === 'log' ? 'LOG' : 'QUEUE';
+    await this.#connection.call(pb.service.AlterConsumerGroup, {
+      consumerGroup: checkName('group', group),
+      topics: [checkName('topic', topic)],
+      settings: { ...groupSettings(settings), ackMode },
+    });
+  }
+
+  /** Changes the given settings, and keeps the others. */
+  async alterGroup(group: string, settings: GroupSettings): Promise<void> {
+    const request = { consumerGroup: group, settings: groupSettings(settings) };
+    await this.#connection.call(pb.service.AlterConsumerGroup, request);
+  }
+
+  /** Stops deliveries for `period` milliseconds, or until `resumeGroup`. Workers finish the jobs that they hold. */
+  async pauseGroup(group: string, period?: number): Promise<void> {
+    const request = { consumerGroup: group, duration: pb.fromMillis('period', period) };
+    await this.#connection.call(pb.service.PauseConsumerGroup, request);
+  }
+
+  /** Ends a pause. Also succeeds if the group is not paused. */
+  async resumeGroup(group: string): Promise<void> {
+    await this.#connection.call(pb.service.ResumeConsumerGroup, { consumerGroup: group });
+  }
+
+  /** Drains the workers, closes the consumers, flushes and disconnects. Rejects if `flush` would. */
+  async close(): Promise<void> {
+    try {
+      for (const worker of this.#workers) worker.stop();
+      await Promise.all(Array.from(this.#consumers, (consumer) => consumer.close()));
+      await Promise.all(Array.from(this.#workers, (worker) => worker.ended));
+      await this.#publisher.close();
+    } finally {
+      this.#connection.close();
+    }
+  }
+}

@@ -1,0 +1,74 @@
+import type { Client as Channel } from '@grpc/grpc-js';
+import { checkInteger, TIMER_MILLIS_MAX } from './checks';
+import { Credentials } from './credentials';
+import { type MqError, UnavailableError } from './errors';
+import { Nodes, parseAddresses } from './nodes';
+import type { ClientOptions, Logger } from './options';
+import { retry } from './retry';
+import { fromStatus } from './status';
+import { Stream } from './stream';
+
+/** The server disconnects a client that pings more than once per second. */
+const KEEPALIVE_MILLIS_MIN = 2000;
+
+interface Method<Request, Response> {
+  path: string;
+  requestSerialize: (request: Request) => Buffer;
+  responseDeserialize: (bytes: Buffer) => Response;
+}
+
+/** Makes authenticated calls, and turns their failures into `MqError`. */
+export class Connection {
+  readonly timeout: number;
+  readonly logger: Logger;
+  readonly #credentials: Credentials;
+  readonly #nodes: Nodes;
+
+  constructor(addresses: string | readonly string[], options: Omit<ClientOptions, 'bufferBytes'>) {
+    const { timeout = 60_000, keepalive = 5000, logger = console, ...credentials } = options;
+    const parsed = parseAddresses(addresses);
+    checkInteger('keepalive', keepalive, KEEPALIVE_MILLIS_MIN, TIMER_MILLIS_MAX);
+    this.timeout = checkInteger('timeout', timeout, 1, TIMER_MILLIS_MAX);
+    this.logger = logger;
+    this.#credentials = new Credentials(parsed, credentials);
+    this.#nodes = new Nodes(parsed, this.#credentials.tls, keepalive);
+  }
+
+  /** Makes a unary call, with retries. */
+  async call<Request, Response>(
+    { path, requestSerialize, responseDeserialize }: Method<Request, Response>,
+    request: NoInfer<Request>,
+    deadline = performance.now() + this.timeout,
+    idempotentUntil = Infinity,
+  ): Promise<Response> {
+    const encoded = requestSerialize(request);
+    const attempt = async () => {
+      const metadata = await this.#credentials.metadata(deadline - performance.now());
+      const channel = await this.#nodes.pick();
+      const options = { deadline: Date.now() + deadline - performance.now() };
+      return new Promise<Response>((resolve, reject) => {
+        channel.makeUnaryRequest(path, () => encoded, responseDeserialize, request, metadata, options, (error, response) => {
+          if (error) reject(this.#failed(channel, fromStatus(error)));
+          else resolve(response as Response);
+        });
+      });
+    };
+    return retry(attempt, deadline, idempotentUntil);
+  }
+
+  async stream<Request, Response>(method: Method<Request, Response>): Promise<Stream<Request, Response>> {
+    const metadata = await this.#credentials.metadata(this.timeout);
+    const channel = await this.#nodes.pick();
+    const call = channel.makeBidiStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, metadata);
+    return new Stream(call, (error) => this.#failed(channel, error));
+  }
+
+  close(): void {
+    this.#nodes.close();
+  }
+
+  #failed(channel: Channel, error: MqError): MqError {
+    if (error instanceof UnavailableError) this.#nodes.avoid(channel);
+    return error;
+  }
+}

@@ -1,0 +1,64 @@
+import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
+import { checkNoOthers } from './checks';
+import type { ClientOptions, TlsOptions } from './options';
+import { TIMED_OUT, within } from './promises';
+import { unavailable } from './status';
+
+export type CredentialOptions = Pick<ClientOptions, 'tls' | 'user' | 'password' | 'token' | 'allowPlaintextSignIn'>;
+
+const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\]):\d+$/;
+
+/** TLS and the authorization header. */
+export class Credentials {
+  readonly tls: ChannelCredentials | undefined;
+  readonly #header: string | undefined;
+  readonly #provider: (() => string | Promise<string>) | undefined;
+
+  constructor(addresses: readonly string[], options: CredentialOptions) {
+    const { tls, user, password, token, allowPlaintextSignIn, ...others } = options;
+    checkNoOthers(others);
+    if ((user === undefined) !== (password === undefined) || (user !== undefined && token !== undefined)) {
+      throw new TypeError('give either a user and a password, or a token');
+    }
+    const maySignIn = tls || allowPlaintextSignIn || addresses.every((address) => LOOPBACK.test(address));
+    if ((user ?? token) !== undefined && !maySignIn) {
+      throw new TypeError('passwords and tokens are not sent to another machine in plain text; set tls');
+    }
+    if (tls) this.tls = channelCredentials(tls === true ? {} : tls);
+    if (user !== undefined) this.#header = `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+    if (typeof token === 'function') this.#provider = token;
+    else if (token !== undefined) this.#header = bearer(token);
+  }
+
+  async metadata(timeout: number): Promise<Metadata> {
+    const metadata = new Metadata();
+    if (this.#header) metadata.set('authorization', this.#header);
+    if (!this.#provider) return metadata;
+    try {
+      const token = await within(timeout, this.#provider());
+      if (token === TIMED_OUT) throw new Error('the function did not return in time');
+      metadata.set('authorization', bearer(token));
+      return metadata;
+    } catch (cause) {
+      throw Object.assign(unavailable(`cannot obtain a token: ${String(cause)}`), { cause });
+    }
+  }
+}
+
+function channelCredentials({ ca, cert, key, ...others }: TlsOptions): ChannelCredentials {
+  checkNoOthers(others);
+  return credentials.createSsl(pem('ca', ca), pem('key', key), pem('cert', cert));
+}
+
+function pem(name: string, content: Buffer | string | undefined): Buffer | null {
+  if (content === undefined) return null;
+  if (!content.includes('-----BEGIN')) throw new TypeError(`tls.${name} must be the content of a PEM file`);
+  return Buffer.from(content);
+}
+
+function bearer(token: unknown): string {
+  if (typeof token !== 'string' || !/^[!-~]+$/.test(token)) {
+    throw new TypeError('a token must be a string of visible ASCII characters; check it for a trailing newline');
+  }
+  return `Bearer ${token}`;
+}

@@ -1,0 +1,27 @@
+import { inspect } from 'node:util';
+import { type Handler, type Job, Reject, Retry } from './messages';
+import type { Logger } from './options';
+import * as pb from './proto';
+
+/** The server keeps no more than this. */
+const REASON_CHARACTERS_MAX = 1000;
+
+/** Runs the application's handler, and turns its outcome into a settlement. */
+export async function runHandler(handler: Handler, job: Job, logger: Logger): Promise<pb.Settlement> {
+  try {
+    await handler(job);
+    return { action: 'ACK' };
+  } catch (error) {
+    if (error instanceof Reject) return { action: 'REJECT', reason: reason(error.message) };
+    if (error instanceof Retry) {
+      return { action: 'NACK', reason: reason(error.message), delay: pb.fromMillis('delay', error.delay) };
+    }
+    logger.warn(`Job ${job.id} of '${job.topic}' failed in attempt ${job.attempt}:`, error);
+    return { action: 'NACK', reason: reason(error instanceof Error ? String(error) : inspect(error)) };
+  }
+}
+
+function reason(text: string): string {
+  // The round trip replaces lone surrogates, for which the server would end the stream.
+  return Buffer.from(text.slice(0, REASON_CHARACTERS_MAX)).toString();
+}

@@ -1,0 +1,7 @@
+export { Client } from './client';
+export type { Consumer } from './consumer';
+export * from './errors';
+export { Reject, Retry } from './messages';
+export type { Handler, Job, Message, Payload, Published } from './messages';
+export type * from './options';
+export type { Worker } from './worker';

@@ -1,0 +1,89 @@
+import { checkMillis } from './checks';
+import * as pb from './proto';
+
+/** Bytes and strings are sent as they are, and other objects as JSON. */
+export type Payload = Uint8Array | string | object;
+
+/** Returning acks the job, and throwing nacks it. A promise is awaited. */
+export type Handler<Data = unknown> = (job: Job<Data>) => unknown;
+
+/** Where a message is stored. One that is not due yet has a `scheduleId`, and the offset -1. */
+export interface Published {
+  partition: number;
+  offset: number;
+  duplicate: boolean;
+  scheduleId?: string;
+}
+
+/** A received message. `Data` is the type of its JSON payload, which is not validated. */
+export class Message<Data = unknown> {
+  readonly id: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly key: Buffer | undefined;
+  readonly payload: Buffer;
+  readonly tombstone: boolean;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly timestamp: Date;
+  /** 1 at the first delivery to the group. */
+  readonly attempt: number;
+
+  /** @internal */
+  constructor(message: pb.Message) {
+    this.id = message.messageId;
+    this.topic = message.topic;
+    this.partition = message.partition;
+    this.offset = message.offset.toNumber();
+    this.key = message.key;
+    this.payload = message.payload;
+    this.tombstone = message.nullPayload;
+    this.headers = message.headers;
+    this.timestamp = new Date(pb.toMillis(message.timestamp));
+    this.attempt = message.deliveryAttempt;
+  }
+
+  text(): string {
+    return this.payload.toString();
+  }
+
+  json(): Data {
+    return JSON.parse(this.text()) as Data;
+  }
+}
+
+/** A message that is leased to a worker. */
+export class Job<Data = unknown> extends Message<Data> {
+  /** Created on demand, because it costs more than the rest of a job. */
+  #abort: AbortController | undefined;
+
+  /** Aborts when the worker learns that it no longer holds the job. A long handler should then stop. */
+  get signal(): AbortSignal {
+    return (this.#abort ??= new AbortController()).signal;
+  }
+
+  get leaseLost(): boolean {
+    return this.#abort?.signal.aborted ?? false;
+  }
+
+  /** @internal */
+  loseLease(): void {
+    (this.#abort ??= new AbortController()).abort();
+  }
+}
+
+/** Thrown by a handler to dead-letter its job without further attempts. */
+export class Reject extends Error {
+  override readonly name = 'Reject';
+}
+
+/** Thrown by a handler to fail this attempt, and to replace the group's backoff with `delay` milliseconds. */
+export class Retry extends Error {
+  override readonly name = 'Retry';
+  readonly delay: number;
+
+  constructor(reason: string, delay: number) {
+    super(reason);
+    this.delay = checkMillis('delay', delay);
+  }
+}

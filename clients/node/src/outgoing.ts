@@ -1,0 +1,89 @@
+// Validates and encodes messages and batches. See docs/reference/batches.md.
+import { checkInteger, checkName, checkNoOthers } from './checks';
+import { crc32c } from './hashes';
+import type { Payload, Published } from './messages';
+import type { PublishOptions } from './options';
+import { Deferred } from './promises';
+import * as pb from './proto';
+
+const MAGIC = 0x0142514d;
+const NO_TTL = 0x4c54544e;
+/** An upper bound of the tags and lengths of a record or a header. */
+const FRAMING_BYTES = 12;
+
+export type Batch = pb.RecordBatch & { count: number };
+
+/** A message that waits to be stored. It copies its content, so the caller may reuse its buffers. */
+export class Outgoing {
+  readonly result = new Deferred<Published>();
+  readonly payload: Buffer;
+  readonly key: Buffer | undefined;
+  readonly headers: Record<string, string>;
+  /** The size that counts towards the topic's limit. */
+  readonly size: number;
+  readonly encodedSizeMax: number;
+  /** A due time or an id would apply to a whole batch, so such a message gets a request of its own. */
+  readonly request: pb.PublishRequest | undefined;
+
+  // The publisher sets these when it accepts the message.
+  enqueued = false;
+  number = 0;
+  deadline = 0;
+
+  constructor(
+    readonly topic: string,
+    payload: Payload,
+    { key, headers, delay, deliverAt, ttl, priority, deduplicationId, ...others }: PublishOptions = {},
+  ) {
+    checkName('topic', topic);
+    checkNoOthers(others);
+    this.payload = toBytes('payload', payload);
+    this.key = key === undefined ? undefined : toBytes('key', key);
+    this.headers = { ...headers };
+    if (ttl !== undefined) this.headers['mq.ttl'] = String(checkInteger('ttl', Math.ceil(ttl), 1));
+    if (priority !== undefined) this.headers['mq.priority'] = String(checkInteger('priority', priority, 0, 9));
+    this.size = this.payload.length + (this.key?.length ?? 0);
+    const entries = Object.entries(this.headers);
+    for (const [name, value] of entries) {
+      if (typeof value !== 'string') throw new TypeError(`the value of header '${name}' must be a string`);
+      this.size += Buffer.byteLength(name) + Buffer.byteLength(value);
+    }
+    this.encodedSizeMax = this.size + FRAMING_BYTES * (1 + entries.length);
+
+    if (delay === undefined && deliverAt === undefined && deduplicationId === undefined) return;
+    if (delay !== undefined && deliverAt !== undefined) throw new TypeError('give either delay or deliverAt');
+    if (deduplicationId !== undefined) checkName('deduplicationId', deduplicationId);
+    this.request = {
+      topic,
+      payload: this.payload,
+      key: this.key,
+      headers: this.headers,
+      delay: pb.fromMillis('delay', delay),
+      deliverAt: pb.fromMillis('deliverAt', deliverAt?.getTime()),
+      deduplicationId,
+    };
+  }
+}
+
+export function encodeBatch(messages: Outgoing[]): Batch {
+  const records = pb.records.serialize({ records: messages });
+  const checkedFields = Buffer.alloc(12);
+  checkedFields.writeUInt32LE(messages.length, 0);
+  checkedFields.writeUInt32LE(records.length, 8);
+  return {
+    magic: MAGIC,
+    leaderEpoch: messages.some(({ headers }) => 'mq.ttl' in headers || 'mq.expires' in headers) ? 0 : NO_TTL,
+    count: messages.length,
+    uncompressedSize: records.length,
+    recordsCrc: crc32c(records, crc32c(checkedFields)),
+    records,
+  };
+}
+
+function toBytes(name: string, value: unknown): Buffer {
+  if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value);
+  if (value instanceof ArrayBuffer) return Buffer.from(value.slice(0));
+  if (ArrayBuffer.isView(value)) return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+  if (typeof value === 'object' && value !== null) return Buffer.from(JSON.stringify(value));
+  throw new TypeError(`${name} must be bytes, a string or an object, but is ${value === null ? 'null' : typeof value}`);
+}

@@ -1,0 +1,49 @@
+import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import type { MqError } from './errors';
+import { ignore, TIMED_OUT, within } from './promises';
+import { fromStatus, unavailable } from './status';
+
+/** An open call, which its owner must cancel. Sending never waits, so the owner must bound what it sends. */
+export class Stream<Request, Response> {
+  readonly #responses: AsyncIterator<Response, unknown>;
+  #cancelled = false;
+
+  constructor(
+    private readonly call: ClientDuplexStream<Request, Response>,
+    private readonly onFailure: (error: MqError) => void,
+  ) {
+    this.#responses = call[Symbol.asyncIterator]();
+    call.on('error', ignore);
+  }
+
+  send(request: Request): void {
+    if (this.call.writable) this.call.write(request);
+  }
+
+  halfClose(): void {
+    this.call.end();
+  }
+
+  cancel(): void {
+    this.#cancelled = true;
+    this.call.cancel();
+  }
+
+  /** Returns the next response. Throws a retryable error at the end of the stream. */
+  async read(timeout?: number): Promise<Response> {
+    let error: MqError;
+    try {
+      const next = await (timeout === undefined ? this.#responses.next() : within(timeout, this.#responses.next()));
+      if (next !== TIMED_OUT && !next.done) return next.value;
+      error = unavailable(next === TIMED_OUT ? 'the node has stopped responding' : 'the node has ended the stream');
+    } catch (status) {
+      error = isStatus(status) ? fromStatus(status) : unavailable(String(status));
+    }
+    if (!this.#cancelled) this.onFailure(error);
+    throw error;
+  }
+}
+
+function isStatus(error: unknown): error is ServiceError {
+  return error instanceof Error && 'metadata' in error;
+}

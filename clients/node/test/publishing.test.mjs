@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { InvalidArgumentError, MqError } from '../dist/index.js';
+import { Outgoing } from '../dist/outgoing.js';
+import { records, service } from '../dist/proto.js';
+import { Publisher } from '../dist/publisher.js';
+import { retry } from '../dist/retry.js';
+import { BATCHES_BEFORE_PRODUCER_ID } from '../dist/writer.js';
+
+const unknownOutcome = () => Object.assign(new MqError('OUTCOME_UNKNOWN', '', true), { outcomeUnknown: true });
+
+class FakeConnection {
+  timeout = 60_000;
+  windowSeconds = 300;
+  /** @type {any[]} */ requests = [];
+  /** @type {MqError[]} */ failures = [];
+  /** @type {string[]} */ stored = [];
+
+  /** @param {any} method @param {any} request */
+  async call(method, request) {
+    const topic = { partitions: [{}], effectiveConfig: { deduplicationWindow: { seconds: this.windowSeconds } } };
+    if (method !== service.DescribeTopic) await this.store(request);
+    return method.responseDeserialize(method.responseSerialize({ topic }));
+  }
+
+  /** @param {any} request */
+  async store(request) {
+    this.requests.push(request);
+    /** @type {{ payload: Buffer }[]} */
+    const messages = request.batch ? Reflect.get(records.deserialize(request.batch.records), 'records') : [request];
+    const texts = messages.map(({ payload }) => payload.toString());
+    if (this.failures.length > 0) throw this.failures.shift();
+    if (texts.includes('invalid')) throw new InvalidArgumentError('INVALID_BATCH', '');
+    if (texts.includes('slow')) await nextTurn();
+    this.stored.push(...texts);
+  }
+
+  async stream() {
+    return { send() {}, cancel() {}, read: async () => ({ ready: { producerEpoch: 1 } }) };
+  }
+}
+
+function setUp() {
+  const server = new FakeConnection();
+  return { server, publisher: new Publisher(/** @type {any} */ (server), 100_000) };
+}
+
+test('enqueue batches, and waits when the buffer is full', async () => {
+  const { server, publisher } = setUp();
+  for (let number = 0; number < 20; number++) {
+    await publisher.enqueue(new Outgoing('t', Buffer.alloc(10_000)));
+    assert.ok(number - server.stored.length < 10);
+  }
+  assert.ok(server.requests.length < 20);
+});
+
+test('only a busy client takes a producer id', async () => {
+  const { server, publisher } = setUp();
+  for (let i = 0; i < BATCHES_BEFORE_PRODUCER_ID + 2; i++) await publisher.publish(new Outgoing('t', 'job'));
+  const [first, second] = server.requests.splice(-2);
+  assert.ok(server.requests.every((request) => request.deduplicationId && !request.batch.producerId));
+  assert.deepEqual([second.batch.producerId, second.batch.baseSequence], [first.batch.producerId, 1]);
+});
+
+test('a full deduplication memory falls back to a producer id', async () => {
+  const { server, publisher } = setUp();
+  server.failures = [new MqError('LIMIT_REACHED', '')];
+  await publisher.publish(new Outgoing('t', 'job'));
+  assert.ok(server.requests[1].batch.producerId);
+});
+
+test('only a generated id is dropped when the memory is full', async () => {
+  const { server, publisher } = setUp();
+  server.failures = Array(2).fill(new MqError('LIMIT_REACHED', ''));
+  await assert.rejects(publisher.publish(new Outgoing('t', 'unique', { deduplicationId: '1' })));
+  await publisher.publish(new Outgoing('t', 'scheduled', { delay: 1 }));
+  assert.deepEqual(server.stored, ['scheduled']);
+});
+
+test('the producer id is replaced after an unknown outcome and after its expiry', async () => {
+  const { server, publisher } = setUp();
+  server.windowSeconds = 1;
+  server.failures = [unknownOutcome(), new MqError('PRODUCER_NOT_FOUND', '')];
+  await assert.rejects(publisher.publish(new Outgoing('t', 'first')), /OUTCOME_UNKNOWN/);
+  await publisher.publish(new Outgoing('t', 'second'));
+  assert.equal(new Set(server.requests.map((request) => request.batch.producerId)).size, 3);
+});
+
+test('an invalid message fails alone, and flush reports it once', async () => {
+  const { server, publisher } = setUp();
+  for (const text of ['a', 'invalid', 'b', 'c']) await publisher.enqueue(new Outgoing('t', text));
+  await assert.rejects(publisher.flush(), InvalidArgumentError);
+  await publisher.flush();
+  assert.deepEqual(server.stored, ['a', 'b', 'c']);
+});
+
+test('a key keeps its order across single requests and batches', async () => {
+  const { server, publisher } = setUp();
+  await publisher.enqueue(new Outgoing('t', 'slow', { key: 'k', deduplicationId: '1' }));
+  await publisher.enqueue(new Outgoing('t', 'fast', { key: 'k', deduplicationId: '2' }));
+  await publisher.publish(new Outgoing('t', 'last', { key: 'k' }));
+  assert.deepEqual(server.stored, ['slow', 'fast', 'last']);
+});
+
+test('an unknown outcome is not retried beyond the window', async () => {
+  const failures = [unknownOutcome(), new Error('stored twice')];
+  await assert.rejects(retry(() => Promise.reject(failures.shift()), Infinity, 0), /OUTCOME_UNKNOWN/);
+});
+
+test('an outcome stays unknown after a later refusal', async () => {
+  const failures = [unknownOutcome(), new MqError('PERMISSION_DENIED', '')];
+  const expected = { reason: 'PERMISSION_DENIED', outcomeUnknown: true };
+  await assert.rejects(retry(() => Promise.reject(failures.shift()), Infinity), expected);
+});
