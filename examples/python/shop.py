@@ -1,52 +1,34 @@
-"""Publishes three orders, and reads them in a consumer group."""
+"""Publishes three orders, and processes them with a queue worker."""
 
 import os
-from itertools import islice
+import threading
 
-import grpc
-
-import mq_pb2 as mq
-from mq_pb2_grpc import MessageQueueServiceStub
+from mq_client import Client, Job
 
 TOPIC = "python-orders"
-GROUP = "python-billing"
 ORDERS = 3
-TIMEOUT_SECONDS = 30
 
-CHANNEL_OPTIONS = [
-    ("grpc.max_receive_message_length", -1),  # by default, a message above 4 MiB fails the call
-    ("grpc.keepalive_time_ms", 30_000),  # detects a dead connection
-    ("grpc.http2.max_pings_without_data", 0),  # keeps pinging while only the server sends
-]
+all_billed = threading.Event()
 
 
-def publish(broker: MessageQueueServiceStub) -> None:
-    for number in range(1, ORDERS + 1):
-        # Messages with the same key stay in order.
-        order = mq.PublishRequest(topic=TOPIC, key=b"customer-7", payload=f"order {number}".encode())
-        published: mq.PublishResponse = broker.Publish(order, timeout=TIMEOUT_SECONDS)
-        print("published at offset", published.offset)
-
-
-def consume(broker: MessageQueueServiceStub) -> None:
-    subscription = broker.Subscribe(mq.SubscribeRequest(topic=TOPIC, consumer_group=GROUP))
-    message: mq.Message
-    for message in islice(subscription, ORDERS):
-        print("received", message.payload.decode())
-        # The group resumes at the committed offset, so commit that of the next message.
-        commit = mq.CommitOffsetRequest(
-            topic=TOPIC, consumer_group=GROUP, partition=message.partition, offset=message.offset + 1
-        )
-        broker.CommitOffset(commit, timeout=TIMEOUT_SECONDS)
-    subscription.cancel()
+def bill(job: Job) -> None:
+    """Returning acks the job. After an exception, mq delivers it again."""
+    number = job.json()["number"]
+    print("received order", number)
+    if number == ORDERS:
+        all_billed.set()
 
 
 def main() -> None:
-    with grpc.insecure_channel(os.environ.get("SHOP_BROKER", "localhost:50051"), CHANNEL_OPTIONS) as channel:
-        broker = MessageQueueServiceStub(channel)
-        broker.CreateTopic(mq.CreateTopicRequest(name=TOPIC, partitions=4), timeout=TIMEOUT_SECONDS)
-        publish(broker)
-        consume(broker)
+    with Client(os.environ.get("SHOP_BROKER", "localhost:50051")) as client:
+        client.create_topic(TOPIC, partitions=4)
+        for number in range(1, ORDERS + 1):
+            # Jobs with the same key run one at a time, in order.
+            published = client.publish(TOPIC, {"number": number}, key="customer-7")
+            print("published at offset", published.offset)
+
+        client.worker(TOPIC, "python-billing", bill, concurrency=10)
+        all_billed.wait()
 
 
 if __name__ == "__main__":

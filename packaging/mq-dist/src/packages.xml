@@ -9,7 +9,7 @@
   <property environment="env"/>
   <available property="has.dpkg" file="dpkg-deb" filepath="${env.PATH}"/>
 
-  <target name="all" depends="archive, debian, deployables, client">
+  <target name="all" depends="archive, debian, deployables, client, client-libraries">
     <checksum algorithm="SHA-256" format="MD5SUM" todir="${stage}/sums">
       <fileset dir="${dist}"/>
     </checksum>
@@ -78,6 +78,13 @@
     <copy tofile="${dist}/mq-${project.version}.war" file="../../packaging/mq-war/target/mq.war"/>
     <copy tofile="${dist}/mq-ra-${project.version}.rar" file="../../clients/mq-ra/target/mq-ra.rar"/>
     <copy tofile="${dist}/mq-jms-${project.version}-all.jar" file="../../clients/mq-jms/target/mq-jms-all.jar"/>
+  </target>
+
+  <target name="client-libraries" depends="empty">
+    <exec executable="sh" failonerror="true">
+      <arg file="../client-libraries/build"/>
+      <arg file="${dist}"/>
+    </exec>
   </target>
 
   <target name="debian-files" depends="programs, manual" if="has.dpkg">

@@ -132,6 +132,7 @@ class ArchiveIT {
     @EnabledOnOs(OS.LINUX)
     void checksumsMatchThePackages() throws IOException {
         assertThat(shell.run("cd \"$DIST\"; sha256sum -c SHA256SUMS"))
-                .contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK", ".rar: OK", "-all.jar: OK");
+                .contains(".tar.gz: OK", ".zip: OK", ".ear: OK", ".war: OK", ".rar: OK", "-all.jar: OK")
+                .contains(".whl: OK", ".tgz: OK");
     }
 }

@@ -118,9 +118,9 @@ class ExamplesIT {
     @Test
     void pythonPublishesAndConsumes() throws IOException {
         assertPrintsItsOrdersAndCommits("python", """
-                protoc -I "$MQ/proto" --python_out=. --pyi_out=. --grpc_out=. \\
-                    --plugin=protoc-gen-grpc="$(command -v grpc_python_plugin)" mq.proto
-                /usr/bin/python3 shop.py
+                /usr/bin/python3 -m venv --system-site-packages --without-pip .venv
+                .venv/bin/python -m pip install --no-index "$DIST"/mq_client-*.whl >&2
+                .venv/bin/python shop.py
                 """);
     }
 
@@ -129,8 +129,7 @@ class ExamplesIT {
         // npm's settings and cache are in the real home directory.
         shell.export("USER_HOME", System.getProperty("user.home"));
         assertPrintsItsOrdersAndCommits("node", """
-                cp "$MQ/proto/mq.proto" .
-                HOME=$USER_HOME npm ci --omit dev --ignore-scripts --no-audit --prefer-offline >&2
+                HOME=$USER_HOME npm install --ignore-scripts --no-audit --prefer-offline "$DIST"/mq-client-*.tgz >&2
                 node shop.js
                 """);
     }

@@ -138,7 +138,7 @@ class LauncherIT {
         assertThat(home.resolve("apt"))
                 .content()
                 .contains("--no-install-recommends chromium chromium-driver kcat shellcheck nodejs npm")
-                .contains("protobuf-compiler-grpc libprotobuf-dev mypy flake8 -qq");
+                .contains("mypy flake8 -qq", "protobuf-compiler libprotobuf-dev -qq");
         assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
     }
 

@@ -1,0 +1,442 @@
+package io.mq.system.libraries;
+
+import static io.mq.system.libraries.Driver.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.mq.batch.Compression;
+import io.mq.client.Message;
+import io.mq.client.MqClient;
+import io.mq.client.Producer;
+import io.mq.client.ProducerConfig;
+import io.mq.proto.CreateTokenRequest;
+import io.mq.proto.CreateTokenResponse;
+import io.mq.proto.DeleteTokenRequest;
+import io.mq.testkit.cluster.Cluster;
+import io.mq.testkit.cluster.LoopbackNetwork;
+import io.mq.testkit.cluster.Node;
+import io.mq.testkit.process.Login;
+import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.SecuredDirectory;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs each scenario against all {@link Library libraries} at once, installed from their packages. All but the failover
+ * share one node with TLS and passwords.
+ */
+class ClientLibrariesIT {
+
+    private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    @TempDir
+    private static Path directory;
+
+    private static Path installed;
+    private static ServerOptions options;
+    private static ServerProcess server;
+    private static Deployment node;
+
+    private final List<Trial> trials = new ArrayList<>();
+
+    @BeforeAll
+    static void installAndStart() throws IOException {
+        options = ServerOptions.in(directory.resolve("node")).withFixedGrpcPort();
+        Login login = SecuredDirectory.secure(options);
+        server = ServerProcess.launch(options);
+        installed = Files.createDirectory(directory.resolve("installed"));
+        run(CHECKOUT + "/testing/client-libraries/install", ".", "--omit", "dev");
+        server.awaitReady();
+        node = Deployment.of(List.of(server.grpcAddress()), login);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (server != null) {
+            server.kill();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @BeforeEach
+    void useSharedNode(TestInfo test) {
+        use(node, test.getTestMethod().orElseThrow().getName());
+    }
+
+    @AfterEach
+    void stopDrivers() {
+        trials.forEach(Trial::close);
+    }
+
+    @Test
+    void unitTestsPassOnTheInstalledPackages() throws IOException {
+        run(Library.PYTHON, "-B", "-m", "unittest", "discover", CHECKOUT + "/clients/python/tests");
+        run("cp", "-R", CHECKOUT + "/clients/node/test", "node_modules/mq-client");
+        run("npm", "--prefix", "node_modules/mq-client", "test");
+    }
+
+    @Test
+    void workResumesAfterAKillAndNothingIsStoredTwice() throws IOException {
+        Map<Trial, Traffic> traffic = startTraffic();
+
+        server.kill();
+        server = ServerProcess.start(options);
+        long readyNanos = System.nanoTime();
+
+        eachLibrary(trial -> {
+            Traffic own = traffic.get(trial);
+            own.worker().awaitEvents("finished", own.finished() + 1);
+            Duration pause = Duration.ofNanos(System.nanoTime() - readyNanos);
+            System.out.printf("%s resumed after %d ms%n", trial.name, pause.toMillis());
+            // The goal is 2 s. The rest is for a cold server on a loaded machine.
+            assertThat(pause).isLessThan(Duration.ofSeconds(15));
+            own.awaitProgress();
+            own.assertComplete();
+        });
+    }
+
+    @Test
+    void workContinuesWhenANodeFreezesAndWhenTheLeaderDies() throws Exception {
+        ServerOptions common = ServerOptions.in(directory.resolve("cluster")).with("mq.cluster.election-timeout", "2s");
+        try (Cluster cluster = Cluster.launch(common, new LoopbackNetwork(), 3, Set.of())) {
+            cluster.awaitReady(Duration.ofMinutes(4));
+            // Clients start at the first address and move on to the second, which is the leader's.
+            Node leader = cluster.askLeader();
+            List<Node> nodes = new ArrayList<>(cluster.nodes());
+            nodes.sort(Comparator.comparing(each -> each.equals(leader)));
+            Collections.swap(nodes, 1, 2);
+            try (Deployment all =
+                    Deployment.of(nodes.stream().map(Node::grpcAddress).toList(), Login.NONE)) {
+                use(all, "failover");
+                Map<Trial, Traffic> traffic = startTraffic();
+
+                nodes.get(0).pause();
+                eachLibrary(trial -> traffic.get(trial).awaitProgress());
+                nodes.get(0).resume();
+                leader.kill();
+
+                eachLibrary(trial -> {
+                    traffic.get(trial).awaitProgress();
+                    traffic.get(trial).assertComplete();
+                });
+            }
+        }
+    }
+
+    @Test
+    void handlerOutlastsItsLeaseAndFinishesDuringTheDrain() {
+        eachLibrary(trial -> {
+            Driver other = trial.queue(Map.of("lease", 4000), "hold");
+            Driver worker = trial.worker(Map.of("concurrency", 2));
+            worker.awaitEvents("started", 1);
+            eventually()
+                    .during(Duration.ofSeconds(5))
+                    .until(() -> worker.events("started").size() == 1);
+
+            worker.terminate();
+            eventually().during(SECOND).until(() -> worker.events("result").isEmpty());
+            other.run("publish", trial.name, "late");
+            worker.proceed();
+            worker.assertExitsCleanly();
+
+            assertThat(worker.events("finished")).containsExactly("hold");
+            other.begin("work", trial.name, trial.name);
+            trial.awaitSettled();
+            assertThat(other.events("started")).containsExactly("late 1");
+        });
+    }
+
+    @Test
+    void hungHandlerLosesItsJobAtTheDrainTimeout() {
+        eachLibrary(trial -> {
+            Driver other = trial.queue(Map.of(), "hold");
+            Driver worker = trial.worker(Map.of("drainTimeout", 100));
+            worker.awaitEvents("started", 1);
+
+            worker.terminate();
+            worker.assertExitsCleanly();
+
+            assertThat(other.begin("work", trial.name, trial.name).awaitEvents("started", 1))
+                    .containsExactly("hold 2");
+        });
+    }
+
+    @Test
+    void failingJobsAreDeadLetteredWithTheirCause() {
+        eachLibrary(trial -> {
+            Driver worker = trial.queue(Map.of("maxAttempts", 2, "backoff", 10), "fail", "reject", "retry", "good")
+                    .begin("work", trial.name, trial.name);
+            trial.awaitSettled();
+
+            assertThat(worker.events("started"))
+                    .containsExactlyInAnyOrder("fail 1", "fail 2", "reject 1", "retry 1", "retry 2", "good 1");
+            assertThat(trial.awaitDeadLetters(2))
+                    .extracting(dead ->
+                            tuple(dead.getHeadersOrThrow("mq.dead.cause"), dead.getHeadersOrThrow("mq.dead.reason")))
+                    .containsExactlyInAnyOrder(
+                            tuple("attempts_exhausted", "TypeError: no such customer"), tuple("rejected", "malformed"));
+        });
+    }
+
+    @Test
+    void onlyThePoisonMessageIsDeadLettered() {
+        eachLibrary(trial -> {
+            trial.queue(Map.of("maxAttempts", 2), "before", "crash", "after");
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                Driver doomed = trial.worker(Map.of("concurrency", 3));
+                eventually().until(() -> !doomed.isAlive());
+            }
+            trial.worker(Map.of());
+            trial.awaitSettled();
+
+            assertThat(trial.awaitDeadLetters(1))
+                    .extracting(dead -> dead.getPayload().toStringUtf8())
+                    .containsExactly("crash");
+        });
+    }
+
+    @Test
+    void messageOfEightMebibytesArrivesAndALargerOneIsRefused() {
+        String largest = "0123456789abcdef".repeat(512 * 1024);
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of(), largest, "small");
+
+            assertThat(client.call("publish", trial.name, largest + "!"))
+                    .isEqualTo("InvalidArgumentError MESSAGE_TOO_LARGE");
+            client.run("consume", trial.name, trial.name + "-log", sha256(largest), true);
+            assertThat(client.begin("work", trial.name, trial.name).awaitEvents("finished", 2))
+                    .containsExactly(sha256(largest), "small");
+        });
+    }
+
+    @Test
+    void revokedTokenStopsAWorkerUnlessItHasANewOne() {
+        eachLibrary(trial -> {
+            Driver publisher = trial.queue(Map.of(), "first");
+            CreateTokenResponse token = createToken();
+            Path file = Files.writeString(directory.resolve(trial.name), token.getSecret());
+            Driver fixed = trial.client(Map.of("token", token.getSecret())).begin("work", trial.name, trial.name);
+            Driver renewing =
+                    trial.client(Map.of("tokenFile", file.toString())).begin("work", trial.name, trial.name + "-2");
+            fixed.awaitEvents("finished", 1);
+            renewing.awaitEvents("finished", 1);
+
+            Files.writeString(file, createToken().getSecret());
+            node.admin()
+                    .deleteToken(DeleteTokenRequest.newBuilder()
+                            .setId(token.getToken().getId())
+                            .build());
+
+            assertThat(fixed.result()).isEqualTo("AuthenticationError UNAUTHENTICATED");
+            assertThat(fixed.call("publish", trial.name, "refused")).isEqualTo("AuthenticationError UNAUTHENTICATED");
+            fixed.assertExitsCleanly();
+            publisher.run("publish", trial.name, "second");
+            eventually().until(() -> renewing.events("finished").contains("second"));
+        });
+    }
+
+    @Test
+    void errorsHaveATypeAndAReason() {
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of("mode", "log"));
+            Driver guesser = trial.client(Map.of("password", "wrong"));
+            Driver reader =
+                    trial.client(Map.of("token", createToken("consume topic:*").getSecret()));
+            Driver lost = trial.client(Map.of("addresses", "127.0.0.1:" + Ports.free(), "timeout", 500));
+
+            assertThat(client.call("publish", "missing", "job")).isEqualTo("NotFoundError TOPIC_NOT_FOUND");
+            assertThat(client.call("consume", "missing", "any", "job", false))
+                    .isEqualTo("NotFoundError TOPIC_NOT_FOUND");
+            assertThat(client.call("createTopic", "a b")).isEqualTo("InvalidArgumentError INVALID_NAME");
+            assertThat(client.call("work", trial.name, trial.name)).isEqualTo("ConflictError WRONG_ACK_MODE");
+            assertThat(guesser.call("publish", trial.name, "job")).isEqualTo("AuthenticationError UNAUTHENTICATED");
+            assertThat(reader.call("publish", trial.name, "job")).isEqualTo("PermissionDeniedError PERMISSION_DENIED");
+            assertThat(lost.call("publish", trial.name, "job")).startsWith("UnavailableError");
+            client.assertExitsCleanly();
+            lost.assertExitsCleanly();
+        });
+    }
+
+    @Test
+    void logConsumerReadsCompressedBatchesAndResumesAtItsCommit() {
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of("mode", "log"), "a", "b", "c");
+            String text = "compressible".repeat(1000);
+            try (MqClient java = node.login()
+                    .applyTo(MqClient.forAddresses(node.addresses()))
+                    .build()) {
+                for (Compression codec : List.of(Compression.LZ4, Compression.ZSTD)) {
+                    try (Producer producer = java.producer(ProducerConfig.builder(trial.name)
+                            .compression(codec)
+                            .build())) {
+                        producer.send(Message.of(text)).join();
+                    }
+                }
+            }
+            client.run("publish", trial.name, "d");
+
+            client.run("consume", trial.name, trial.name, "b", false);
+            client.run("consume", trial.name, trial.name, "c", true);
+            client.run("consume", trial.name, trial.name, "d", true);
+
+            assertThat(client.events("consumed")).containsExactly("a", "b", "b", "c", sha256(text), sha256(text), "d");
+            assertThat(trial.group().getLag()).isZero();
+            client.assertExitsCleanly();
+        });
+    }
+
+    @Test
+    void publishOptionsReachTheServer() {
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of());
+            Map<String, Object> all =
+                    Map.of("key", "", "headers", Map.of("colour", "grün"), "ttl", 600_000, "priority", 7);
+
+            assertThat(client.call("publish", trial.name, Map.of("to", "Zoë"), all))
+                    .isEqualTo("0:0");
+            assertThat(client.call("publish", trial.name, "later", Map.of("delay", 600_000)))
+                    .isEqualTo("0:-1");
+
+            assertThat(trial.stored(trial.name)).singleElement().satisfies(message -> {
+                assertThat(message.getPayload().toStringUtf8()).isEqualTo("{\"to\":\"Zoë\"}");
+                assertThat(message.hasKey()).isTrue();
+                assertThat(message.getHeadersMap())
+                        .isEqualTo(Map.of("colour", "grün", "mq.ttl", "600000", "mq.priority", "7"));
+            });
+        });
+    }
+
+    @Test
+    void repeatedDeduplicationIdStoresNothing() {
+        eachLibrary(trial -> {
+            Driver client = trial.client(Map.of());
+            client.run("createTopic", trial.name, Map.of("partitions", 4, "deduplicationWindow", 600_000));
+            Map<String, String> id = Map.of("deduplicationId", "order-1");
+
+            String position = client.call("publish", trial.name, "first", id);
+
+            assertThat(client.call("publish", trial.name, "repeat", id)).isEqualTo(position + " duplicate");
+            assertThat(trial.stored(trial.name)).hasSize(1);
+        });
+    }
+
+    @Test
+    void pausedGroupGetsNothingUntilItResumes() {
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of(), "job");
+            client.run("pauseGroup", trial.name);
+            Driver worker = trial.worker(Map.of());
+            eventually().during(SECOND).until(() -> trial.group().getMemberCount() == 1);
+            assertThat(worker.events("started")).isEmpty();
+
+            client.run("resumeGroup", trial.name);
+
+            assertThat(worker.awaitEvents("started", 1)).containsExactly("job 1");
+        });
+    }
+
+    @Test
+    void groupLimitsConcurrencyAndRate() {
+        eachLibrary(trial -> {
+            Driver client = trial.queue(
+                    Map.of("concurrencyLimit", 2),
+                    Collections.nCopies(10, "hold").toArray(String[]::new));
+            Driver worker = trial.worker(Map.of("concurrency", 10));
+            eventually().during(SECOND).until(() -> worker.events("started").size() == 2);
+
+            long startNanos = System.nanoTime();
+            client.run("alterGroup", trial.name, Map.of("concurrencyLimit", 0, "rateLimit", 3));
+            worker.awaitEvents("started", 10);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(SECOND);
+        });
+    }
+
+    @Test
+    void urgentJobOvertakesTheBacklog() {
+        eachLibrary(trial -> {
+            Driver client =
+                    trial.queue(Map.of(), Collections.nCopies(3000, "hold").toArray(String[]::new));
+            client.run("publish", trial.name, "urgent", Map.of("priority", 9));
+
+            client.begin("work", trial.name, trial.name, Map.of("priorityOrder", true));
+
+            assertThat(client.awaitEvents("started", 1)).startsWith("urgent 1");
+        });
+    }
+
+    private void use(Deployment deployment, String scenario) {
+        trials.clear();
+        for (Library library : Library.values()) {
+            trials.add(new Trial(scenario, library, installed, deployment));
+        }
+    }
+
+    private void eachLibrary(ThrowingConsumer<Trial> steps) {
+        List<CompletableFuture<Void>> runs = trials.stream()
+                .map(trial -> CompletableFuture.runAsync(
+                                () -> steps.accept(trial), task -> new Thread(task, trial.name).start())
+                        .exceptionally(failure -> {
+                            throw new AssertionError(trial.describe() + failure.getCause(), failure.getCause());
+                        }))
+                .toList();
+        CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).join();
+    }
+
+    private Map<Trial, Traffic> startTraffic() {
+        Map<Trial, Traffic> traffic = new ConcurrentHashMap<>();
+        eachLibrary(trial -> {
+            traffic.put(trial, Traffic.start(trial));
+            traffic.get(trial).awaitProgress();
+        });
+        return traffic;
+    }
+
+    private static CreateTokenResponse createToken(String... limits) {
+        return node.admin()
+                .createToken(CreateTokenRequest.newBuilder()
+                        .setLabel("test")
+                        .addAllLimits(List.of(limits))
+                        .build());
+    }
+
+    private static String sha256(String text) throws NoSuchAlgorithmException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    }
+
+    private static void run(String... command) throws IOException {
+        Process process = new ProcessBuilder(command)
+                .directory(installed.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.onExit().join().exitValue()).as("%s", output).isZero();
+    }
+}

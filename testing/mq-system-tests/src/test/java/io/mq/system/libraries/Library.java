@@ -1,0 +1,22 @@
+package io.mq.system.libraries;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The clients that every scenario runs against. */
+enum Library {
+    PYTHON_BLOCKING,
+    PYTHON_ASYNCIO,
+    NODE;
+
+    /** Set {@code PYTHON} to test with other versions of Python, grpcio and protobuf than the system's. */
+    static final String PYTHON = System.getenv().getOrDefault("PYTHON", "/usr/bin/python3");
+
+    List<String> driver(Path installed, String options) {
+        return switch (this) {
+            case PYTHON_BLOCKING -> List.of(PYTHON, installed + "/driver.py", "blocking", options);
+            case PYTHON_ASYNCIO -> List.of(PYTHON, installed + "/driver.py", "asyncio", options);
+            case NODE -> List.of("node", installed + "/driver.mjs", options);
+        };
+    }
+}
