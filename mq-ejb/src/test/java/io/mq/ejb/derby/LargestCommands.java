@@ -2,7 +2,10 @@ package io.mq.ejb.derby;
 
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
+import io.mq.batch.Priority;
+import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
@@ -24,6 +27,8 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
+import io.mq.core.command.deduplication.AppendOnceCommand;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
@@ -49,6 +54,7 @@ import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
@@ -91,6 +97,9 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterKey;
 import io.mq.core.message.Claim;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.ModifiedUtf8;
@@ -121,6 +130,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -369,6 +379,14 @@ final class LargestCommands {
         add(
                 new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),
                 new ConfigureGroupCommand(
+                        "limited",
+                        Optional.empty(),
+                        settings.withLimits(new DeliveryLimits(
+                                0.001,
+                                1_000_000,
+                                Optional.of(GroupPause.starting(MILLIS, Optional.of(Duration.ofDays(366)))))),
+                        MILLIS),
+                new ConfigureGroupCommand(
                         queue.group(),
                         Optional.of(settings),
                         settings.withFilter("jms:a='" + "€".repeat(4088) + "'"),
@@ -401,6 +419,8 @@ final class LargestCommands {
                         List.of(new CopyMessagesCommand.Source(1, new Place(PARTITION, 1), MANY)),
                         PARTITION.side(SideLogKind.KEPT),
                         batch(1)),
+                new AdmitEarlyCommand(
+                        queue, MILLIS, 0, List.of(), List.of(new Arrival((1L << 40) - 1, 0, 1, MILLIS, 0))),
                 new RedriveCommand(
                         queue,
                         MILLIS,
@@ -431,6 +451,10 @@ final class LargestCommands {
         add(
                 new PrepareCommand(header("i".repeat(TransactionHeader.ID_CHARS_MAX), Long.MIN_VALUE), MILLIS, largest),
                 new PrepareCommand(header("mixed", 1), MILLIS, mixed),
+                new PrepareCommand(header("prepared ids", 4), MILLIS, withIds(1)),
+                new TransactCommand(header("ids", 5), MILLIS, withIds(1000)),
+                new AppendOnceCommand(withIds(1).batches().get(0)),
+                new ExpireIdsCommand(0),
                 new TransactCommand(header("committed", 2), MILLIS, TransactionParts.NONE),
                 new PrepareCommand(header("forced", 3), MILLIS, TransactionParts.NONE),
                 new DecideCommand("forced", false, true, MILLIS),
@@ -451,6 +475,19 @@ final class LargestCommands {
         add(
                 new AppendCommand(LARGEST_APPENDED, ShardDataFixture.batch(LARGEST_PAYLOAD)),
                 new ScheduleCommand(LARGEST_SCHEDULED, MILLIS + 1, ShardDataFixture.batch(LARGEST_PAYLOAD)));
+    }
+
+    private static TransactionParts withIds(int count) {
+        return TransactionParts.NONE.withBatches(IntStream.range(0, count)
+                .mapToObj(i -> new BatchPart(
+                        PARTITION,
+                        0,
+                        RecordBatch.of(List.of(
+                                Records.record("k", "p", new Header(Priority.HEADER, Integer.toString(i % 10))))),
+                        Optional.of(new DeduplicationId.Windowed(
+                                new DeduplicationId(count, i),
+                                Duration.ofDays(7).toMillis()))))
+                .toList());
     }
 
     private void addAccess() {

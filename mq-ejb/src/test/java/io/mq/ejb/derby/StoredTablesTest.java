@@ -12,18 +12,21 @@ import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.message.Unpacker;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.compaction.Compactions;
 import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
@@ -39,6 +42,8 @@ import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PageKey;
+import io.mq.core.state.queue.PriorityIndex;
+import io.mq.core.state.queue.PriorityRanges;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
@@ -134,7 +139,13 @@ class StoredTablesTest {
                 row(Transactors.LAST, 1L, new TransactorState(2, TransactionStatus.COMMITTED, 3, 4)),
                 row(ConnectionRecords.CLAIMS, 1L, new Claim(1, 2, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 3)),
                 row(KafkaGroupState.MEMBERSHIP, "k", new MembershipRecord("k", 1, ByteBuffer.wrap(new byte[] {2}))),
-                row(Compactions.TABLE, PARTITION, new CompactionState(5, 3, 4, 6)));
+                row(Compactions.TABLE, PARTITION, new CompactionState(5, 3, 4, 6)),
+                row(
+                        PriorityIndex.TABLE,
+                        PARTITION,
+                        PriorityRanges.unpack(new Unpacker(
+                                Packer.pack(out -> out.add(1).add(5).add(9))))),
+                row(DeduplicationIds.PAGES, new DeduplicationIds.Key(1, 2), ByteBuffer.wrap(new byte[] {3})));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

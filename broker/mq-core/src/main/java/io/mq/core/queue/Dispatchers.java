@@ -157,9 +157,9 @@ public final class Dispatchers {
                 .noneMatch(request -> request.selection().selector().isAll());
     }
 
-    /** Returns whether a group's rate limit or concurrency limit allows no further lease at the moment. */
+    /** Returns whether a group's rate limit or concurrency limit holds messages back. */
     public boolean isThrottled(String group) {
-        return throttles.find(group).filter(Throttle::isExhausted).isPresent();
+        return throttles.find(group).filter(Throttle::isLimiting).isPresent();
     }
 
     /** Returns the number of open streams and waiting receive calls. */

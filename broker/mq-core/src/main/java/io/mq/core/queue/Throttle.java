@@ -3,6 +3,7 @@ package io.mq.core.queue;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.Topic;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +44,7 @@ final class Throttle {
     private double tokens;
 
     private long refilledNanos;
+    private long limitingUntilNanos;
     private int lent;
     private boolean isWakeScheduled;
 
@@ -52,6 +54,7 @@ final class Throttle {
         this.coordinatorSinceNanos = coordinatorSinceNanos;
         this.refilledNanos = coordinatorSinceNanos;
         this.createdNanos = context.nanoTime();
+        this.limitingUntilNanos = createdNanos;
     }
 
     /** Returns false once the limits are removed, or another node has been the coordinator. */
@@ -67,8 +70,14 @@ final class Throttle {
     /** Lends all free permits if it is the dispatcher's turn. Otherwise returns 0, and wakes the dispatcher later. */
     synchronized int borrow(Dispatcher dispatcher) {
         waiting.add(dispatcher);
-        int free = isCaughtUp() ? Math.max(0, available() - lent) : 0;
-        if (free == 0) {
+        if (!isCaughtUp()) {
+            return 0;
+        }
+        int free = available() - lent;
+        if (free <= 0) {
+            if (free + lent <= 0) {
+                limitingUntilNanos = context.nanoTime() + Duration.ofSeconds(1).toNanos();
+            }
             wakeAtNextToken();
             return 0;
         }
@@ -96,14 +105,14 @@ final class Throttle {
         }
     }
 
-    /** Returns whether a limit allows no further lease at the moment. */
-    synchronized boolean isExhausted() {
-        return available() <= 0;
+    /** Returns whether a limit allows no further lease, or has held a message back within the last second. */
+    synchronized boolean isLimiting() {
+        return context.nanoTime() - limitingUntilNanos < 0 || available() <= 0;
     }
 
     /** Returns whether a dispatcher without permits only waits for its turn, or for this node to catch up. */
     synchronized boolean mayLendSoon() {
-        return !isExhausted() && (isCaughtUp() || context.nanoTime() - createdNanos < Poll.EXTRA_WAIT_MAX.toNanos());
+        return available() > 0 && (isCaughtUp() || context.nanoTime() - createdNanos < Poll.EXTRA_WAIT_MAX.toNanos());
     }
 
     private boolean isCaughtUp() {

@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** A complete, restartable broker with small files and short maintenance intervals. */
@@ -57,6 +58,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final AtomicLong starts = new AtomicLong();
     private final AtomicLong passedNanos = new AtomicLong();
     private volatile long nanosPerReading;
+    private volatile LongSupplier nanoTime = System::nanoTime;
     private BrokerListener listener = BrokerListener.NONE;
     private Leadership leadership = Leadership.ALONE;
     private InMemoryCheckpointStore store = new InMemoryCheckpointStore();
@@ -126,7 +128,7 @@ public final class BrokerFixture implements AutoCloseable {
                 new BrokerPlatform(
                         disk,
                         now::get,
-                        () -> System.nanoTime() + passedNanos.addAndGet(nanosPerReading),
+                        () -> nanoTime.getAsLong() + passedNanos.addAndGet(nanosPerReading),
                         new Random(starts.incrementAndGet()),
                         () -> "test-node",
                         listener,
@@ -179,6 +181,12 @@ public final class BrokerFixture implements AutoCloseable {
     /** Advances the monotonic clock whenever it is read, so that work reaches its time limits. */
     public void passNanoTimeOnEachReading(Duration time) {
         nanosPerReading = time.toNanos();
+    }
+
+    /** Stops the monotonic clock, so that a slow machine cannot change a result. */
+    public void freezeNanoTime() {
+        long frozen = System.nanoTime();
+        nanoTime = () -> frozen;
     }
 
     public void create(String topic, int partitions) {

@@ -37,7 +37,10 @@ enum Feature {
     CLOCK_STEPS(35),
     CLONES(20),
     COMPACTION(40),
-    KAFKA(30);
+    KAFKA(30),
+    DEDUPLICATION(40),
+    PRIORITIES(30),
+    GROUP_CONTROLS(25);
 
     /** The percentage of seeds that have the feature. */
     final int percent;

@@ -2,6 +2,7 @@ package io.mq.core.simulation;
 
 import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
+import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
@@ -9,11 +10,13 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.Reason;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.TopicRules;
+import io.mq.core.simulation.model.Violation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,6 +43,11 @@ final class Publishers {
     private final World world;
     private final Scenario scenario;
     private final Deque<Runnable> cancellations = new ArrayDeque<>();
+
+    private final List<UsedId> usedIds = new ArrayList<>();
+
+    /** @param millisMin a lower bound of the start of the window */
+    private record UsedId(ModelTopic topic, Optional<DeduplicationId> id, long millisMin) {}
 
     /** Messages that are about to be published together. */
     record Draft(ModelTopic topic, int partition, List<ModelMessage> messages, Due due, Compression codec) {
@@ -73,7 +81,21 @@ final class Publishers {
 
     private Draft draft(int count, int bytes, long delayMillis) {
         ModelTopic topic = world.anyTopic();
-        int partition = scenario.random.nextInt(topic.partitions());
+        return draft(topic, scenario.random.nextInt(topic.partitions()), count, bytes, delayMillis);
+    }
+
+    /** Returns a message that must never be stored, because it is sent with a deduplication id that is in use. */
+    Draft repeatIn(ModelTopic topic, int partition) {
+        Draft repeat = draft(topic, partition, 1, 10, 0);
+        repeat.setPresence(Presence.ABSENT);
+        return repeat;
+    }
+
+    Optional<DeduplicationId> newId() {
+        return DeduplicationId.parse("id", "id-" + world.nextId());
+    }
+
+    private Draft draft(ModelTopic topic, int partition, int count, int bytes, long delayMillis) {
         List<ModelMessage> messages = new ArrayList<>();
         while (messages.size() < count) {
             messages.add(topic.add(partition, anyContent(topic, count, bytes), delayMillis));
@@ -113,6 +135,9 @@ final class Publishers {
     static Record toRecord(ModelMessage message) {
         ModelMessage.Content content = message.content();
         List<Record.Header> headers = new ArrayList<>();
+        if (content.id() % 7 == 0) {
+            headers.add(new Record.Header(Priority.HEADER, Integer.toString(content.id() % 10)));
+        }
         if (content.isRed()) {
             headers.add(new Record.Header("color", "red"));
         }
@@ -148,6 +173,51 @@ final class Publishers {
             Draft draft = draft(MANY_MESSAGES, 0, scenario.oneOf(4_000, 90_000));
             send(draft, draft.batch());
         }
+    }
+
+    /** Publishes more than a queue reads ahead, so that urgent messages must be admitted early. */
+    void publishBacklog() {
+        if (scenario.chance(10)) {
+            Draft draft = draft(MANY_MESSAGES, 0, 0);
+            send(draft, draft.batch());
+        }
+    }
+
+    /** Sends one batch twice with a deduplication id. */
+    void publishWithId() {
+        Draft draft = draft();
+        UsedId used = new UsedId(draft.topic, newId(), world.clock.millis());
+        Presence first = Presence.ABSENT;
+        for (int attempt = 0; attempt < 2; attempt++) {
+            first = Collections.min(List.of(first, send(draft, draft.batch(), withId(draft, used.id))));
+        }
+        draft.setPresence(first);
+        if (first == Presence.ACKNOWLEDGED) {
+            usedIds.add(used);
+        }
+    }
+
+    /** Uses an id again for another message, in any partition. */
+    void repeatId() {
+        // The window has five minutes, of which the call itself may take one.
+        usedIds.removeIf(used -> !world.topics.contains(used.topic)
+                || world.clock.stamp() > used.millisMin + Duration.ofMinutes(4).toMillis());
+        scenario.anyOf(usedIds).ifPresent(used -> {
+            Draft repeat = repeatIn(used.topic, scenario.random.nextInt(used.topic.partitions()));
+            Reply<Published> reply = world.call("repeat an id with " + repeat, withId(repeat, used.id));
+            Violation.require(!reply.isOk() || reply.value().isDuplicate(), "an id is forgotten", repeat);
+        });
+    }
+
+    private static Function<Broker, CompletableFuture<Published>> withId(Draft draft, Optional<DeduplicationId> id) {
+        return broker -> broker.batchPublisher()
+                .publish(
+                        draft.topic.name(),
+                        OptionalInt.of(draft.partition),
+                        draft.batch(),
+                        Optional.empty(),
+                        draft.due,
+                        id);
     }
 
     /** Sends one batch twice as an idempotent producer. The model notices if it is stored twice. */
@@ -234,8 +304,9 @@ final class Publishers {
         }
     }
 
-    /** Forgets the schedule ids, which a restored node gives to other messages. */
+    /** Forgets the schedule ids, which a restored node gives to other messages, and the ids that it may lack. */
     void restart() {
         cancellations.clear();
+        usedIds.clear();
     }
 }

@@ -15,6 +15,7 @@ import io.mq.core.queue.Settlement.Action;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelMessage;
+import io.mq.core.simulation.model.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ final class QueueWorkers {
         Duration lease = Duration.ofSeconds(scenario.oneOf(2, 100));
         WorkRequest request = new WorkRequest(group.topic().name(), group.name(), "worker", "test", Optional.of(lease))
                 .withSelection(
-                        scenario.uses(Feature.FILTERS, 20)
+                        scenario.uses(Feature.FILTERS, 20) || scenario.uses(Feature.PRIORITIES, 60)
                                 ? Selection.parse(scenario.oneOf("", Publishers.FILTER), true, false)
                                 : Selection.PLAIN);
         var reply = world.machine.call(
@@ -88,6 +89,7 @@ final class QueueWorkers {
                 .map(leased -> new Lease(group, read(group, leased.message()), leased.token()))
                 .toList();
         world.log("receive for " + group + ": " + (reply.isOk() ? leases : reply));
+        Violation.require(leases.size() <= group.leasesMax(), "a pause or a limit is ignored", group);
         leases.forEach(each -> group.delivered(each.message));
         return leases;
     }

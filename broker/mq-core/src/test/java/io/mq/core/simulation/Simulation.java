@@ -26,6 +26,7 @@ public final class Simulation {
     private final TransactionClients transactions;
     private final KafkaCoordinator coordinator;
     private final Administrator administrator;
+    private final GroupControls controls;
     private final Backups backups;
     private final Disasters disasters;
 
@@ -41,12 +42,14 @@ public final class Simulation {
         transactions = new TransactionClients(world, publishers, workers);
         coordinator = new KafkaCoordinator(world);
         administrator = new Administrator(world);
+        controls = new GroupControls(world);
         backups = new Backups(world);
         disasters = new Disasters(world, backups, administrator, () -> {
             publishers.restart();
             workers.restart();
             transactions.restart();
             coordinator.restart();
+            controls.restart();
         });
     }
 
@@ -87,6 +90,9 @@ public final class Simulation {
         disasters.ensureRunning();
         disasters.resumeRetention();
         transactions.decideAll();
+        if (scenario.has(Feature.GROUP_CONTROLS)) {
+            world.groups().forEach(controls::lift);
+        }
         new FinalChecks(world, readers, workers, administrator, backups).run();
         world.machine.stop();
         return count;
@@ -97,6 +103,9 @@ public final class Simulation {
         add(20, () -> world.sleep(scenario.oneOf(5, 100, 300, 1_000, 2_500)));
         add(4, onTopic(readers::fetch));
         add(3, publishers::publishIdempotently, Feature.IDEMPOTENT_PRODUCERS);
+        add(8, publishers::publishWithId, Feature.DEDUPLICATION);
+        add(5, publishers::repeatId, Feature.DEDUPLICATION);
+        add(2, publishers::publishBacklog, Feature.PRIORITIES, Feature.QUEUE_GROUPS);
         add(3, publishers::publishFromKafka, Feature.KAFKA);
         add(3, onTopic(coordinator::work), Feature.KAFKA);
         add(3, onTopic(readers::readAll), Feature.COMPACTION);
@@ -117,6 +126,7 @@ public final class Simulation {
         add(2, onTopic(administrator::alterTopic));
         add(3, () -> administrator.createGroup(false), Feature.LOG_GROUPS);
         add(6, () -> administrator.createGroup(true), Feature.QUEUE_GROUPS);
+        add(3, onGroup(scenario.chance(70), controls::change), Feature.GROUP_CONTROLS);
         add(1, onTopic(administrator::trim), Feature.PURGE);
         add(1, onGroup(true, administrator::purge), Feature.PURGE);
         add(1, onGroup(scenario.chance(50), administrator::rewind), Feature.PURGE);

@@ -4,6 +4,7 @@ import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Reason;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /** The clients that publish and ack in local transactions, and an XA transaction manager. */
 final class TransactionClients {
@@ -21,17 +23,23 @@ final class TransactionClients {
     private final QueueWorkers workers;
     private final Map<String, Work> prepared = new LinkedHashMap<>();
 
-    private record Work(List<Publishers.Draft> drafts, Optional<QueueWorkers.Lease> lease) {
+    /** @param ids the deduplication ids of some drafts, and of further drafts that repeat them */
+    private record Work(
+            List<Publishers.Draft> drafts,
+            Map<Publishers.Draft, DeduplicationId> ids,
+            Optional<QueueWorkers.Lease> lease) {
         TransactionRequest toRequest(Optional<RequestId> id) {
             return new TransactionRequest(
                     id,
-                    drafts.stream()
+                    Stream.concat(drafts.stream(), ids.keySet().stream())
+                            .distinct()
                             .map(draft -> new TransactionRequest.Publish(
                                     draft.topic().name(),
                                     OptionalInt.of(draft.partition()),
                                     List.of(),
                                     Optional.of(draft.batch()),
-                                    draft.due()))
+                                    draft.due(),
+                                    Optional.ofNullable(ids.get(draft))))
                             .toList(),
                     lease.stream()
                             .map(held -> new TransactionRequest.Acks(
@@ -58,7 +66,13 @@ final class TransactionClients {
     private Work newWork() {
         List<Publishers.Draft> drafts = List.of(publishers.draft(), publishers.draft());
         drafts.forEach(draft -> draft.messages().forEach(ModelMessage::joinTransaction));
-        return new Work(drafts, workers.takeHeld());
+        Map<Publishers.Draft, DeduplicationId> ids = new LinkedHashMap<>();
+        if (world.scenario.uses(Feature.DEDUPLICATION, 50)) {
+            Publishers.Draft first = drafts.get(0);
+            ids.put(first, publishers.newId().orElseThrow());
+            ids.put(publishers.repeatIn(first.topic(), first.partition()), ids.get(first));
+        }
+        return new Work(drafts, ids, workers.takeHeld());
     }
 
     void transact() {

@@ -3,9 +3,12 @@ package io.mq.core.state;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.command.Command;
+import io.mq.core.command.deduplication.AppendOnceCommand;
+import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
+import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.CopyMessagesCommand.Purpose;
 import io.mq.core.command.queue.CopyMessagesCommand.Source;
@@ -25,6 +28,9 @@ import io.mq.core.command.queue.StoreDueTimesCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
 import io.mq.core.command.queue.UnscheduleCommand.NextDue;
 import io.mq.core.command.topic.MirrorTopicCommand;
+import io.mq.core.command.transaction.TransactionParts.BatchPart;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -65,7 +71,8 @@ public final class QueueCommandMix {
                         GroupSettings.DEFAULTS
                                 .asQueue()
                                 .withFilter(
-                                        List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset)),
+                                        List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset))
+                                .withLimits(new DeliveryLimits(0, offset == 3 ? 2 : 0, Optional.empty())),
                         now),
                 new LeaseCommand(
                         queue,
@@ -109,6 +116,13 @@ public final class QueueCommandMix {
                         Optional.of(List.of(offset)).filter(any -> random.nextBoolean()),
                         1,
                         3),
+                new AdmitEarlyCommand(queue, now, 0, List.of(), List.of(new Arrival(8 + offset, 0, 9, now, 0))),
+                new AppendOnceCommand(new BatchPart(
+                        offset == 0 ? side : partition,
+                        now,
+                        batch,
+                        Optional.of(new DeduplicationId.Windowed(new DeduplicationId(1, offset), 1000)))),
+                new ExpireIdsCommand(now),
                 new MirrorTopicCommand(partition.topicId(), now),
                 new ScheduleCommand(side, now, batch),
                 new UnscheduleCommand(

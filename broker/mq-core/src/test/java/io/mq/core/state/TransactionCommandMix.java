@@ -17,6 +17,7 @@ import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.command.transaction.TransactionParts.BatchPart;
 import io.mq.core.command.transaction.TransactionParts.OffsetPart;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
@@ -56,7 +57,11 @@ public final class TransactionCommandMix {
         OptionalLong generation = random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(2);
         TransactionParts parts = new TransactionParts(
                 List.of(new BatchPart(
-                        random.nextInt(4) == 0 ? partition.side(SideLogKind.HOUR) : partition, now, batch)),
+                        random.nextInt(4) == 0 ? partition.side(SideLogKind.HOUR) : partition,
+                        now,
+                        batch,
+                        Optional.of(new DeduplicationId.Windowed(new DeduplicationId(1, 2), 1000))
+                                .filter(any -> random.nextBoolean()))),
                 sometimes(
                         random,
                         new AckPart(queue, RetryPolicy.DEFAULTS, List.of(new Ack(random.nextInt(4), Long.MIN_VALUE)))),

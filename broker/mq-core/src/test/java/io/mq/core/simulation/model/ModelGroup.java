@@ -35,6 +35,9 @@ public final class ModelGroup {
     /** The receive calls that failed, each of which may have used an attempt of any message. */
     private int failedReceives;
 
+    /** The most messages that one call may lease, under the group's pause and limits. */
+    private int leasesMax = Integer.MAX_VALUE;
+
     public ModelGroup(String name, ModelTopic topic, Options options) {
         this.name = name;
         this.topic = topic;
@@ -47,6 +50,7 @@ public final class ModelGroup {
 
     public void delivered(ModelMessage message) {
         Status status = status(message);
+        Violation.require(leasesMax > 0, "a paused group got a message", message);
         Violation.require(accepts(message), "a filtered message was delivered", message);
         Violation.require(
                 status.doneStamp == NEVER || message.mayBeDuplicated, "a settled message was delivered", message);
@@ -59,6 +63,14 @@ public final class ModelGroup {
     /** A rollback uses an attempt, even if the expiry of the same lease has already used one. */
     public void mayRollBack(ModelMessage message) {
         status(message).deliveries++;
+    }
+
+    public void limitLeases(int max) {
+        leasesMax = max;
+    }
+
+    public int leasesMax() {
+        return leasesMax;
     }
 
     public void receiveFailed() {

@@ -1,0 +1,185 @@
+package io.mq.core.broker.publish;
+
+import static io.mq.batch.Records.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.batch.Record;
+import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.config.DeliverySettings;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Due;
+import io.mq.core.message.TopicConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeduplicationTest {
+    private BrokerFixture fixture;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        fixture = new BrokerFixture(directory);
+        fixture.start();
+        fixture.create("t", 4);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        fixture.close();
+    }
+
+    private static Optional<DeduplicationId> id(String text) {
+        return DeduplicationId.parse("id", text);
+    }
+
+    private CompletableFuture<Published> send(String topic, String id, Record record, Due due) {
+        return fixture.broker()
+                .publisher()
+                .publish(new PublishRequest(topic, OptionalInt.empty(), record, false, Optional.empty(), due, id(id)));
+    }
+
+    private Published publish(String topic, String id) {
+        return send(topic, id, record("m"), Due.NOW).join();
+    }
+
+    private TopicDescription topic() {
+        return fixture.broker().topics().describe("t");
+    }
+
+    private static TransactionRequest transaction(Stream<String> ids) {
+        return new TransactionRequest(
+                Optional.empty(),
+                ids.map(id -> new TransactionRequest.Publish(
+                                "t", OptionalInt.empty(), List.of(record("m")), Optional.empty(), Due.NOW, id(id)))
+                        .toList(),
+                List.of(),
+                List.of());
+    }
+
+    @Test
+    void repeatReturnsTheFirstPositionUntilTheWindowEnds() throws IOException {
+        Published first = publish("t", "a");
+        fixture.restart();
+        fixture.broker().topics().alter("t", 7, TopicConfig.DEFAULTS).join();
+        fixture.passTime(Duration.ofSeconds(299));
+
+        Published repeat = publish("t", "a");
+        assertThat(repeat.isDuplicate()).isTrue();
+        assertThat(repeat.messageId()).isEqualTo(first.messageId());
+
+        fixture.passTime(Duration.ofSeconds(1));
+        assertThat(publish("t", "a").isDuplicate()).isFalse();
+        assertThat(publish("t", "a").isDuplicate()).isTrue();
+        assertThat(topic().messages()).isEqualTo(2);
+    }
+
+    @Test
+    void simultaneousRepeatsWithDifferentKeysStoreOneMessage() {
+        List<CompletableFuture<Published>> sent = IntStream.range(0, 200)
+                .mapToObj(i -> send("t", "a", record("k" + i, "m"), Due.NOW))
+                .toList();
+
+        assertThat(sent.stream().map(each -> each.join().messageId()).distinct())
+                .hasSize(1);
+        assertThat(topic().messages()).isOne();
+    }
+
+    @Test
+    void repeatOfAScheduledMessageReturnsItsScheduleId() {
+        Published first =
+                send("t", "a", record("m"), new Due.After(Duration.ofHours(1))).join();
+
+        assertThat(publish("t", "a").scheduleId()).isPresent().isEqualTo(first.scheduleId());
+        assertThat(topic().scheduled()).isOne();
+    }
+
+    @Test
+    void idsBelongToOneTopicAndAreDeletedWithIt() {
+        fixture.create("other", 1);
+        publish("t", "a");
+        assertThat(publish("other", "a").isDuplicate()).isFalse();
+
+        fixture.broker().topics().delete("t").join();
+        fixture.create("t", 1);
+        assertThat(publish("t", "a").isDuplicate()).isFalse();
+    }
+
+    @Test
+    void repeatedBulkPublishStoresNothingInAnyPartition() {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            fixture.broker()
+                    .publisher()
+                    .collect(
+                            "t",
+                            id("a"),
+                            bulk -> IntStream.range(0, 20)
+                                    .forEach(i ->
+                                            bulk.add(OptionalInt.empty(), i == 0 ? record("m") : record("k" + i, "m"))),
+                            Runnable::run)
+                    .thenCompose(bulk -> bulk.submit(Optional.empty(), Due.NOW, Runnable::run))
+                    .join();
+        }
+
+        assertThat(topic().messages()).isEqualTo(20);
+    }
+
+    @Test
+    void preparedTransactionUsesItsIdsOnlyAtTheCommit() throws IOException {
+        fixture.broker()
+                .transactions()
+                .prepare("", "x", transaction(Stream.of("a", "b", "b", "")))
+                .join();
+        assertThat(publish("t", "a").isDuplicate()).isFalse();
+        fixture.restart();
+
+        fixture.broker()
+                .transactions()
+                .prepared()
+                .decide("x", true, false, owner -> {})
+                .join();
+
+        assertThat(publish("t", "b").isDuplicate()).isTrue();
+        assertThat(topic().messages()).isEqualTo(3);
+    }
+
+    @Test
+    void fullMemoryRefusesNewIdsAndKeepsTheOldOnes() throws IOException {
+        // Leave the other shares their minimum.
+        fixture.set(DeliverySettings.QUEUE_STATE_BYTES_MAX.key(), "600MiB").restart();
+        fixture.create("other", 1);
+        assertThatThrownBy(() -> IntStream.range(0, 100)
+                        .forEach(round -> fixture.broker()
+                                .transactions()
+                                .transact(
+                                        "", transaction(IntStream.range(0, 1000).mapToObj(i -> round + "/" + i)))
+                                .join()))
+                .hasMessageContaining("shorten the deduplication_window");
+        fixture.restart();
+
+        assertThatThrownBy(() -> publish("t", "new")).hasMessageContaining("shorten the deduplication_window");
+        assertThat(IntStream.range(0, 30))
+                .allMatch(round -> publish("t", round + "/7").isDuplicate());
+        assertThat(publish("t", "").isDuplicate()).isFalse();
+        assertThat(publish("other", "new").isDuplicate()).isFalse();
+        await().until(() ->
+                fixture.broker().status().health().problems().toString().contains("deduplication ids"));
+
+        fixture.passTime(Duration.ofMinutes(5));
+        await().until(() -> fixture.broker().publisher().deduplicator().countOf(topic().topic()) == 0);
+        assertThat(publish("t", "new").isDuplicate()).isFalse();
+    }
+}
