@@ -18,10 +18,13 @@ import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
+import io.mq.proto.PauseConsumerGroupRequest;
 import io.mq.proto.PurgeConsumerGroupRequest;
 import io.mq.proto.PurgeTopicRequest;
+import io.mq.proto.ResumeConsumerGroupRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.shaded.proto.MessageQueueServiceGrpc;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -200,6 +203,30 @@ public final class Admin {
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request)
                 .thenApply(GroupSettings::new);
+    }
+
+    /** Stops deliveries until {@link #resumeGroup}. The consumers stay connected, and can finish what they hold. */
+    public CompletableFuture<GroupInfo.Pause> pauseGroup(String group) {
+        return pause(PauseConsumerGroupRequest.newBuilder().setConsumerGroup(group));
+    }
+
+    /** Like {@link #pauseGroup(String)}, but the pause ends by itself after a duration of 1 second to 366 days. */
+    public CompletableFuture<GroupInfo.Pause> pauseGroup(String group, Duration duration) {
+        return pause(
+                PauseConsumerGroupRequest.newBuilder().setConsumerGroup(group).setDuration(Times.toProto(duration)));
+    }
+
+    private CompletableFuture<GroupInfo.Pause> pause(PauseConsumerGroupRequest.Builder request) {
+        return Unary.call(connection, MessageQueueServiceGrpc.getPauseConsumerGroupMethod(), request.build())
+                .thenApply(GroupInfo.Pause::of);
+    }
+
+    /** Ends a group's pause. Succeeds if the group is not paused. */
+    public CompletableFuture<Void> resumeGroup(String group) {
+        ResumeConsumerGroupRequest request =
+                ResumeConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getResumeConsumerGroupMethod(), request)
+                .thenApply(response -> null);
     }
 
     /** Explains why a message was or was not delivered to a log group or a queue group. */

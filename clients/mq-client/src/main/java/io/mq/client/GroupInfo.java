@@ -1,9 +1,11 @@
 package io.mq.client;
 
+import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.GroupMember;
 import io.mq.proto.GroupPartition;
+import io.mq.proto.GroupPause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import java.util.OptionalLong;
  * @param queues for a queue group, the statistics for each of its topics
  * @param problems human-readable descriptions of anything that stalls the group, such as a tripped circuit breaker,
  *     with remedies
+ * @param pause present while the group is paused
  */
 public record GroupInfo(
         String name,
@@ -28,7 +31,20 @@ public record GroupInfo(
         long lag,
         GroupSettings settings,
         List<QueueFigures> queues,
-        List<String> problems) {
+        List<String> problems,
+        Optional<Pause> pause) {
+
+    /** Creates the description of a group that is not paused. */
+    public GroupInfo(
+            String name,
+            List<Member> members,
+            List<Progress> partitions,
+            long lag,
+            GroupSettings settings,
+            List<QueueFigures> queues,
+            List<String> problems) {
+        this(name, members, partitions, lag, settings, queues, problems, Optional.empty());
+    }
 
     /** Creates a description with no settings, queue statistics or problems. */
     public GroupInfo(String name, List<Member> members, List<Progress> partitions, long lag) {
@@ -80,6 +96,17 @@ public record GroupInfo(
         }
     }
 
+    /**
+     * A period in which the group gets no messages.
+     *
+     * @param until empty if the pause lasts until {@link Admin#resumeGroup}
+     */
+    public record Pause(Instant since, Optional<Instant> until) {
+        static Pause of(GroupPause proto) {
+            return new Pause(Times.of(proto.getSince()), Fields.optional(proto.hasUntil(), Times.of(proto.getUntil())));
+        }
+    }
+
     static GroupInfo of(DescribeConsumerGroupResponse proto) {
         return new GroupInfo(
                 proto.getConsumerGroup(),
@@ -88,6 +115,7 @@ public record GroupInfo(
                 proto.getLag(),
                 new GroupSettings(proto.getSettings()),
                 proto.getQueuesList().stream().map(QueueFigures::of).toList(),
-                List.copyOf(proto.getProblemsList()));
+                List.copyOf(proto.getProblemsList()),
+                Fields.optional(proto.hasPause(), Pause.of(proto.getPause())));
     }
 }

@@ -5,6 +5,7 @@ import io.mq.client.internal.support.Fields;
 import io.mq.client.internal.support.Times;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
 /**
@@ -132,6 +133,24 @@ public final class GroupSettings {
 
     public OptionalInt prefetch() {
         return proto.hasPrefetch() ? OptionalInt.of(proto.getPrefetch()) : OptionalInt.empty();
+    }
+
+    /** Sets the most deliveries per second over all workers: 0.001 to 1,000,000. Default: 0, for no limit. */
+    public GroupSettings withRateLimit(double perSecond) {
+        return new GroupSettings(proto.toBuilder().setRateLimit(perSecond));
+    }
+
+    public OptionalDouble rateLimit() {
+        return proto.hasRateLimit() ? OptionalDouble.of(proto.getRateLimit()) : OptionalDouble.empty();
+    }
+
+    /** Sets the most messages that all workers hold at once, up to 1,000,000. Default: 0, for no limit. */
+    public GroupSettings withConcurrencyLimit(int messages) {
+        return new GroupSettings(proto.toBuilder().setConcurrencyLimit(messages));
+    }
+
+    public OptionalInt concurrencyLimit() {
+        return proto.hasConcurrencyLimit() ? OptionalInt.of(proto.getConcurrencyLimit()) : OptionalInt.empty();
     }
 
     io.mq.proto.GroupSettings toProto() {

@@ -1,8 +1,10 @@
 package io.mq.client;
 
+import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.DeduplicationId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,9 +29,13 @@ public final class Message {
     private final Record record;
     private final int partition;
 
-    private Message(Record record, int partition) {
+    /** Null if the message has none. */
+    private final DeduplicationId deduplicationId;
+
+    private Message(Record record, int partition, DeduplicationId deduplicationId) {
         this.record = record;
         this.partition = partition;
+        this.deduplicationId = deduplicationId;
     }
 
     /** Creates a message with this payload and no key. Messages without a key are spread over all partitions. */
@@ -44,7 +50,7 @@ public final class Message {
 
     /** Creates a message with no key, whose payload is the bytes between the buffer's position and limit. */
     public static Message of(ByteBuffer payload) {
-        return new Message(new Record(Optional.empty(), payload, List.of()), ANY_PARTITION);
+        return new Message(new Record(Optional.empty(), payload, List.of()), ANY_PARTITION, null);
     }
 
     /** Creates a message with a null payload, which deletes this key from a compacted topic. */
@@ -63,7 +69,7 @@ public final class Message {
      * @hidden for internal use only
      */
     public static Message of(Record record) {
-        return new Message(record, ANY_PARTITION);
+        return new Message(record, ANY_PARTITION, null);
     }
 
     /**
@@ -71,7 +77,7 @@ public final class Message {
      * differs from no key.
      */
     public Message withKey(byte[] key) {
-        return new Message(record.withKey(Optional.of(ByteBuffer.wrap(key))), partition);
+        return new Message(record.withKey(Optional.of(ByteBuffer.wrap(key))), partition, deduplicationId);
     }
 
     /** Returns a copy whose key is this text encoded as UTF-8. */
@@ -93,7 +99,7 @@ public final class Message {
         Objects.requireNonNull(header.value(), "value");
         List<Header> headers = new ArrayList<>(record.headers());
         headers.add(header);
-        return new Message(record.withHeaders(List.copyOf(headers)), partition);
+        return new Message(record.withHeaders(List.copyOf(headers)), partition, deduplicationId);
     }
 
     /**
@@ -103,7 +109,7 @@ public final class Message {
      * @throws IllegalArgumentException if the time is before 1970
      */
     public Message withCreateTime(Instant time) {
-        return new Message(record.withCreateTime(time.toEpochMilli()), partition);
+        return new Message(record.withCreateTime(time.toEpochMilli()), partition, deduplicationId);
     }
 
     /**
@@ -115,7 +121,43 @@ public final class Message {
     public Message withTtl(Duration ttl) {
         Arguments.require(ttl.toMillis() > 0, "ttl is " + ttl + ", expected 1 ms or more");
         return new Message(
-                record.with(List.of(new Header(Record.TTL_HEADER, Long.toString(ttl.toMillis())))), partition);
+                record.with(List.of(new Header(Record.TTL_HEADER, Long.toString(ttl.toMillis())))),
+                partition,
+                deduplicationId);
+    }
+
+    /**
+     * Returns a copy with a priority, stored in the header {@code mq.priority}. Workers and receivers that ask for
+     * priority order get higher priorities first. Default: 4.
+     *
+     * @throws IllegalArgumentException if the priority is not from 0 to 9
+     */
+    public Message withPriority(int priority) {
+        Arguments.require(priority >= 0 && priority <= Priority.MAX, "priority is " + priority + ", expected 0 to 9");
+        return new Message(
+                record.with(List.of(new Header(Priority.HEADER, Integer.toString(priority)))),
+                partition,
+                deduplicationId);
+    }
+
+    /**
+     * Returns a copy with a deduplication id. Within the topic's {@link TopicSettings#deduplicationWindow}, a further
+     * message with this id is not stored, and its result has the first one's position. Without a key or a partition,
+     * the id selects the partition. Consumers do not see the id.
+     *
+     * @throws IllegalArgumentException if the id is empty or has more than 256 characters
+     */
+    public Message withDeduplicationId(String id) {
+        return new Message(record, partition, new DeduplicationId(id, false));
+    }
+
+    /**
+     * Like {@link #withDeduplicationId}, but the id may be longer, and is left out while an upgrade is unfinished.
+     *
+     * @hidden for internal use only
+     */
+    public Message withLenientDeduplicationId(String id) {
+        return new Message(record, partition, DeduplicationId.lenient(id));
     }
 
     /**
@@ -128,7 +170,7 @@ public final class Message {
         if (number < 0) {
             throw new IllegalArgumentException("the partition number must be 0 or more, not " + number);
         }
-        return new Message(record, number);
+        return new Message(record, number, deduplicationId);
     }
 
     /** Returns the partition set with {@link #toPartition}, or empty if the producer chooses the partition. */
@@ -138,5 +180,9 @@ public final class Message {
 
     Record record() {
         return record;
+    }
+
+    DeduplicationId deduplicationId() {
+        return deduplicationId;
     }
 }

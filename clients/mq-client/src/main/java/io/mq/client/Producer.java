@@ -13,6 +13,7 @@ import io.mq.client.internal.producer.PublishFuture;
 import io.mq.client.internal.producer.ScheduledSends;
 import io.mq.client.internal.producer.ShardPipelines;
 import io.mq.client.internal.producer.TracedCallback;
+import io.mq.client.internal.support.DeduplicationId;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.client.internal.support.Waiting;
@@ -166,11 +167,12 @@ public final class Producer implements AutoCloseable {
         if (size > sizeMax) {
             throw Errors.tooLarge(size, sizeMax);
         }
-        int cost = size + overheadBytes;
+        DeduplicationId id = message.deduplicationId();
+        int cost = size + overheadBytes + (id == null ? 0 : id.heapBytes());
         reserveMemory(cost);
         boolean wake;
         try {
-            wake = sender.queue().append(record, size, pipelines.batchBytesMax(), cost, callback);
+            wake = sender.queue().append(record, id, size, pipelines.batchBytesMax(), cost, callback);
         } catch (RuntimeException | Error e) {
             budget.release(cost);
             throw e;
@@ -199,6 +201,9 @@ public final class Producer implements AutoCloseable {
     }
 
     private CompletableFuture<Scheduled> schedule(Message message, PublishRequest.Builder due) {
+        if (message.deduplicationId() != null) {
+            due.setDeduplicationId(message.deduplicationId().text());
+        }
         PublishRequest request = scheduled.request(message.record(), message.partition(), due);
         int cost = request.getSerializedSize() + CALL_OVERHEAD_BYTES;
         SendSpan span = tracing.startSend("schedule", config.topic(), message.record());
@@ -229,17 +234,19 @@ public final class Producer implements AutoCloseable {
 
     private PartitionSender senderFor(Message message, int size) {
         PartitionSender[] senders = pipelines.senders();
-        int partition = message.partition().orElseGet(() -> choose(message.record(), size, senders.length));
+        int partition = message.partition().orElseGet(() -> choose(message, size, senders.length));
         if (partition >= senders.length) {
             throw Errors.noPartition(config.topic(), partition, senders.length);
         }
         return senders[partition];
     }
 
-    private int choose(Record record, int size, int partitions) {
-        return record.key().isPresent()
-                ? partitioner.choose(record.key(), partitions)
-                : keyless.choose(size, partitions);
+    private int choose(Message message, int size, int partitions) {
+        if (message.record().key().isPresent()) {
+            return partitioner.choose(message.record().key(), partitions);
+        }
+        DeduplicationId id = message.deduplicationId();
+        return id == null ? keyless.choose(size, partitions) : id.partition(partitions);
     }
 
     private void reserveMemory(int bytes) {

@@ -10,5 +10,11 @@ import java.util.OptionalLong;
  * @param scheduleId the id to pass to {@link Producer#cancel}; empty if the message was due and was appended
  *     immediately
  * @param offset the message's offset, present only if the message was appended immediately
+ * @param duplicate true if the message repeats a deduplication id; the other values are then those of the first message
  */
-public record Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset) {}
+public record Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset, boolean duplicate) {
+    /** Creates the result for a message that is no duplicate. */
+    public Scheduled(int partition, Optional<String> scheduleId, OptionalLong offset) {
+        this(partition, scheduleId, offset, false);
+    }
+}

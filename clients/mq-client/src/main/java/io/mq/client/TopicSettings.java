@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param deleteSettled whether a message is deleted once every group of the topic has settled or committed it
  * @param cleanup whether and how the topic is compacted
  * @param kafkaConfig the settings that Kafka clients have made and that have no component here
+ * @param deduplicationWindow how long the broker remembers a deduplication id
  */
 public record TopicSettings(
         Optional<Duration> retention,
@@ -35,7 +36,8 @@ public record TopicSettings(
         Optional<Duration> localRetention,
         Optional<Boolean> deleteSettled,
         CleanupSettings cleanup,
-        Map<String, String> kafkaConfig) {
+        Map<String, String> kafkaConfig,
+        Optional<Duration> deduplicationWindow) {
 
     /** The special local retention value that removes the setting. */
     private static final Duration ALWAYS_LOCAL = ChronoUnit.FOREVER.getDuration();
@@ -72,7 +74,7 @@ public record TopicSettings(
                 Optional.empty());
     }
 
-    /** Creates settings in which {@code cleanup} and {@code kafkaConfig} are empty. */
+    /** Creates settings in which the components after {@code deleteSettled} are empty. */
     public TopicSettings(
             Optional<Duration> retention,
             OptionalLong retentionBytes,
@@ -92,7 +94,24 @@ public record TopicSettings(
                 localRetention,
                 deleteSettled,
                 CleanupSettings.NONE,
-                Map.of());
+                Map.of(),
+                Optional.empty());
+    }
+
+    /** Returns a copy with this deduplication window, from 1 second to 7 days. Default: 5 minutes. */
+    public TopicSettings withDeduplicationWindow(Duration window) {
+        return new TopicSettings(
+                retention,
+                retentionBytes,
+                messageBytesMax,
+                validateCompressed,
+                ttl,
+                keepUnsettled,
+                localRetention,
+                deleteSettled,
+                cleanup,
+                kafkaConfig,
+                Optional.of(window));
     }
 
     /** Returns a copy with these settings for compaction. */
@@ -107,7 +126,8 @@ public record TopicSettings(
                 localRetention,
                 deleteSettled,
                 settings,
-                kafkaConfig);
+                kafkaConfig,
+                deduplicationWindow);
     }
 
     /**
@@ -125,7 +145,8 @@ public record TopicSettings(
                 localRetention,
                 Optional.of(delete),
                 cleanup,
-                kafkaConfig);
+                kafkaConfig,
+                deduplicationWindow);
     }
 
     /** Returns a copy with this time to live for the topic's messages. Zero means that messages do not expire. */
@@ -140,7 +161,8 @@ public record TopicSettings(
                 localRetention,
                 deleteSettled,
                 cleanup,
-                kafkaConfig);
+                kafkaConfig,
+                deduplicationWindow);
     }
 
     /**
@@ -158,7 +180,8 @@ public record TopicSettings(
                 localRetention,
                 deleteSettled,
                 cleanup,
-                kafkaConfig);
+                kafkaConfig,
+                deduplicationWindow);
     }
 
     /**
@@ -177,7 +200,8 @@ public record TopicSettings(
                 Optional.of(time),
                 deleteSettled,
                 cleanup,
-                kafkaConfig);
+                kafkaConfig,
+                deduplicationWindow);
     }
 
     /**
@@ -199,7 +223,8 @@ public record TopicSettings(
                 Fields.optional(config.hasLocalRetention(), Times.of(config.getLocalRetention())),
                 Fields.optional(config.hasDeleteSettled(), config.getDeleteSettled()),
                 CleanupSettings.from(config),
-                config.getKafkaConfigMap());
+                config.getKafkaConfigMap(),
+                Fields.optional(config.hasDeduplicationWindow(), Times.of(config.getDeduplicationWindow())));
     }
 
     TopicConfig toProto() {
@@ -212,6 +237,7 @@ public record TopicSettings(
         keepUnsettled.ifPresent(config::setKeepUnsettled);
         deleteSettled.ifPresent(config::setDeleteSettled);
         cleanup.addTo(config);
+        deduplicationWindow.map(Times::toProto).ifPresent(config::setDeduplicationWindow);
         config.putAllKafkaConfig(kafkaConfig);
         if (localRetention.equals(Optional.of(ALWAYS_LOCAL))) {
             config.setRemoveLocalRetention(true);

@@ -42,10 +42,11 @@ public final class Transaction implements AutoCloseable {
 
     /**
      * Adds a copy of a message. A topic's messages keep their order if they have the same key, the same explicit
-     * partition, or neither.
+     * partition, or neither. If one of them has a deduplication id, those with neither may go to different partitions.
+     * The commit leaves out a message that repeats an id. A transaction can have up to 1,000 ids.
      */
     public void send(String topic, Message message) {
-        pending.send("send", entry(topic, message).build(), message.record());
+        pending.send("send", entry(topic, message).build(), message.record(), message.deduplicationId());
     }
 
     /** Adds a message that is appended to the topic at the given time, up to 366 days ahead. */
@@ -53,13 +54,17 @@ public final class Transaction implements AutoCloseable {
         pending.send(
                 "schedule",
                 entry(topic, message).setDeliverAt(Times.toProto(at)).build(),
-                message.record());
+                message.record(),
+                message.deduplicationId());
     }
 
     /** Adds a message that is appended to the topic after a delay, which starts with the commit or XA prepare. */
     public void schedule(String topic, Message message, Duration delay) {
         pending.send(
-                "schedule", entry(topic, message).setDelay(Times.toProto(delay)).build(), message.record());
+                "schedule",
+                entry(topic, message).setDelay(Times.toProto(delay)).build(),
+                message.record(),
+                message.deduplicationId());
     }
 
     private static TransactionPublish.Builder entry(String topic, Message message) {

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * @param keyRuns whether the worker may prefetch several messages with the same key. If false, the server sends a key's
  *     next message only after the previous one is settled.
  * @param settlementListener receives the result of each settlement
+ * @param priorityOrder whether messages with a higher priority are leased first
  */
 public record WorkerConfig(
         String group,
@@ -31,7 +32,8 @@ public record WorkerConfig(
         int prefetch,
         Optional<Duration> lease,
         boolean keyRuns,
-        SettlementListener settlementListener) {
+        SettlementListener settlementListener,
+        boolean priorityOrder) {
 
     /**
      * The default prefetch per listener thread. It keeps a thread busy while settlements are in flight, without
@@ -50,6 +52,20 @@ public record WorkerConfig(
                 "prefetch is %d, expected at least the concurrency of %d".formatted(prefetch, concurrency));
     }
 
+    /** Creates a configuration without priority order. */
+    public WorkerConfig(
+            String group,
+            String topic,
+            Optional<String> consumerId,
+            StartFrom start,
+            int concurrency,
+            int prefetch,
+            Optional<Duration> lease,
+            boolean keyRuns,
+            SettlementListener settlementListener) {
+        this(group, topic, consumerId, start, concurrency, prefetch, lease, keyRuns, settlementListener, false);
+    }
+
     /** Returns a builder for a worker that reads the topic as a member of the queue group. */
     public static Builder group(String group, String topic) {
         return new Builder(group, topic);
@@ -66,6 +82,7 @@ public record WorkerConfig(
         private OptionalInt prefetch = OptionalInt.empty();
         private Optional<Duration> lease = Optional.empty();
         private boolean keyRuns = true;
+        private boolean priorityOrder;
         private SettlementListener settlementListener = (message, state, failure) -> {};
 
         private Builder(String group, String topic) {
@@ -119,6 +136,15 @@ public record WorkerConfig(
             return this;
         }
 
+        /**
+         * Sets whether messages with a higher {@linkplain Message#withPriority priority} are leased first. They
+         * overtake neither prefetched messages nor those with the same key. Default: false.
+         */
+        public Builder priorityOrder(boolean enabled) {
+            priorityOrder = enabled;
+            return this;
+        }
+
         /** Sets a listener that receives the result of each settlement. Default: none. */
         public Builder settlementListener(SettlementListener listener) {
             settlementListener = listener;
@@ -140,7 +166,8 @@ public record WorkerConfig(
                     prefetch.orElse(PREFETCH_PER_THREAD * concurrency),
                     lease,
                     keyRuns,
-                    settlementListener);
+                    settlementListener,
+                    priorityOrder);
         }
     }
 }

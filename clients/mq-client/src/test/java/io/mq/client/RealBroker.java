@@ -6,6 +6,7 @@ import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
@@ -16,6 +17,7 @@ import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
 import io.mq.grpc.GrpcServer;
@@ -29,7 +31,7 @@ import java.util.Optional;
 /** Runs the real broker and its gRPC server in this process. The port stays the same across restarts. */
 public final class RealBroker {
 
-    private final InMemoryCheckpointStore checkpoints = new InMemoryCheckpointStore();
+    private InMemoryCheckpointStore checkpoints = new InMemoryCheckpointStore();
     private final Path directory;
     private Broker broker;
     private GrpcServer server;
@@ -41,6 +43,15 @@ public final class RealBroker {
 
     public void start() {
         start(Map.of());
+    }
+
+    /** Restarts as if mq 0.4.0 had written the data. */
+    void restartBeforeUpgrade() throws IOException {
+        stop();
+        checkpoints = new InMemoryCheckpointStore(
+                checkpoints.load().with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long)
+                        FeatureLevels.RELEASE_0_4)));
+        start();
     }
 
     void restartWithFullDisk() throws IOException {

@@ -75,7 +75,7 @@ class ForeignMessagesTest {
             sent.setJMSCorrelationIDAsBytes(BYTES);
             sent.doBeforeSend();
             core.setAddress("orders");
-            core.putBytesProperty("_AMQ_DUPL_ID", BYTES);
+            core.putBytesProperty("_AMQ_LVQ_NAME", BYTES);
             core.putBytesProperty("trace", BYTES);
             var received = org.apache.activemq.artemis.jms.client.ActiveMQMessage.createMessage(core, null);
             received.doBeforeReceive();
@@ -118,6 +118,18 @@ class ForeignMessagesTest {
         for (Message message : List.of(scheduled, scheduled, new ActiveMQBlobMessage())) {
             assertThatThrownBy(() -> producer.send(message)).isInstanceOf(MessageFormatException.class);
         }
+    }
+
+    @Test
+    void binaryDuplicateIdOfArtemisIsRecognized() throws Exception {
+        for (byte id : new byte[] {1, 1, 2}) {
+            var core = new ClientMessageImpl((byte) 0, true, 0, 0, (byte) 4, 1000);
+            core.putBytesProperty("_AMQ_DUPL_ID", new byte[] {id});
+            producer.send(org.apache.activemq.artemis.jms.client.ActiveMQMessage.createMessage(core, null));
+        }
+
+        assertThat(consumer.receive().getStringProperty("_AMQ_DUPL_ID")).isEqualTo("AQ==");
+        assertThat(consumer.receive().getStringProperty("_AMQ_DUPL_ID")).isEqualTo("Ag==");
     }
 
     @Test

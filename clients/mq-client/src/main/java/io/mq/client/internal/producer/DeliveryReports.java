@@ -40,6 +40,11 @@ final class DeliveryReports {
                         callback.completed(new Published(partition, baseOffset + index, durability, duplicate), null));
     }
 
+    /** Reports a batch whose messages each have their own result. */
+    void stored(PendingBatch batch, List<Published> results) {
+        report(batch, (index, callback) -> callback.completed(results.get(index), null));
+    }
+
     void failed(PendingBatch batch, MqException why) {
         report(batch, (index, callback) -> callback.completed(null, why));
     }

@@ -3,6 +3,7 @@ package io.mq.client.internal.producer;
 import io.mq.batch.Record;
 import io.mq.client.MqException;
 import io.mq.client.SendCallback;
+import io.mq.client.internal.support.DeduplicationId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -46,19 +47,21 @@ public final class PartitionQueue {
     /**
      * Appends a message.
      *
+     * @param id null if the message has none
      * @param size the number of bytes that the message adds to a batch
      * @param bytesMax the maximum batch size. A larger message gets a batch of its own.
      * @return whether the caller must wake the event loop
      * @throws MqException if the queue is closed
      */
-    public boolean append(Record record, int size, int bytesMax, long budget, SendCallback callback) {
+    public boolean append(
+            Record record, DeduplicationId id, int size, int bytesMax, long budget, SendCallback callback) {
         PendingBatch filled = null;
         boolean wake;
         synchronized (lock) {
             if (closed != null) {
                 throw closed;
             }
-            if (open != null && open.uncompressedBytes() + (long) size > bytesMax) {
+            if (open != null && (open.uncompressedBytes() + (long) size > bytesMax || !open.accepts(id))) {
                 filled = open;
                 full.add(filled);
                 open = null;
@@ -66,7 +69,7 @@ public final class PartitionQueue {
             if (open == null) {
                 open = new PendingBatch(builders.take(), System.nanoTime());
             }
-            open.add(record, callback, budget);
+            open.add(record, id, callback, budget);
             wake = idle;
             idle = false;
         }

@@ -32,6 +32,9 @@ public final class PartitionSender {
     /** The batches to resend, in order. They are sent before any batch from the queue. */
     private final Deque<PendingBatch> resend = new ArrayDeque<>();
 
+    /** The parts of the batch that {@link DeduplicatedSends} is sending, in order. Later batches wait for them. */
+    final Deque<PendingBatch> withIds = new ArrayDeque<>();
+
     private final AtomicBoolean woken = new AtomicBoolean();
 
     /** The number of batches in {@code inFlight} that have no result yet. */
@@ -97,11 +100,17 @@ public final class PartitionSender {
      * lowers the throughput of a topic with 1,000 partitions.
      */
     PendingBatch next() {
-        if (failure != null || pausing || inFlight.size() >= inFlightMax) {
+        if (failure != null || pausing || inFlight.size() >= inFlightMax || !withIds.isEmpty()) {
             return null;
         }
         PendingBatch again = resend.poll();
-        return again == null ? queue.poll(inFlight.isEmpty()) : again;
+        PendingBatch next = again == null ? queue.poll(inFlight.isEmpty()) : again;
+        if (next != null && next.hasIds() && !inFlight.isEmpty()) {
+            // This batch bypasses the stream, so it could overtake the frames in flight.
+            putBack(next);
+            return null;
+        }
+        return next;
     }
 
     /**
@@ -242,6 +251,7 @@ public final class PartitionSender {
         removeOlderThan(nanoTime, inFlight, old);
         pendingResults =
                 (int) inFlight.stream().filter(batch -> !batch.answered).count();
+        removeOlderThan(nanoTime, withIds, old);
         removeOlderThan(nanoTime, resend, old);
         old.addAll(queue.pollOlderThan(nanoTime));
         return old;
@@ -259,6 +269,7 @@ public final class PartitionSender {
     /** Returns the batches that have neither been stored nor failed permanently, in order. */
     List<PendingBatch> unresolved() {
         List<PendingBatch> all = new ArrayList<>(inFlight);
+        all.addAll(withIds);
         all.addAll(resend);
         all.addAll(queue.waiting());
         return all;
@@ -267,9 +278,11 @@ public final class PartitionSender {
     /** Removes and returns all batches. */
     List<PendingBatch> drain() {
         List<PendingBatch> all = new ArrayList<>(inFlight);
+        all.addAll(withIds);
         all.addAll(resend);
         all.addAll(queue.drain());
         inFlight.clear();
+        withIds.clear();
         resend.clear();
         return all;
     }

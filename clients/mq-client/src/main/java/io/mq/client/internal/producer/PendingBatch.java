@@ -5,6 +5,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.client.SendCallback;
+import io.mq.client.internal.support.DeduplicationId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class PendingBatch {
 
     private static final int INITIAL_CALLBACK_CAPACITY = 8;
+
+    /** The server's limit for the publishes of one transaction. */
+    private static final int IDS_MAX = 1000;
 
     /** The result of a batch, which can be reported to the callback of each of its messages. */
     @FunctionalInterface
@@ -63,13 +67,43 @@ final class PendingBatch {
 
     private List<Runnable> completionTasks;
 
+    /** The deduplication id of each message, or null if none has one. */
+    private List<DeduplicationId> ids;
+
     PendingBatch(BatchBuilder builder, long nowNanos) {
         this.builder = builder;
         this.createdNanos = nowNanos;
     }
 
-    void add(Record record, SendCallback callback, long budget) {
+    /** Returns whether a message with this id, which may be null, can join the messages of this batch. */
+    boolean accepts(DeduplicationId id) {
+        return id == null ? ids == null : ids != null && count < IDS_MAX;
+    }
+
+    boolean hasIds() {
+        return ids != null;
+    }
+
+    DeduplicationId idAt(int index) {
+        return ids == null ? null : ids.get(index);
+    }
+
+    /** Removes the ids if all of them are lenient. */
+    boolean tryOmitIds() {
+        if (ids.stream().allMatch(DeduplicationId::isLenient)) {
+            ids = null;
+        }
+        return ids == null;
+    }
+
+    void add(Record record, DeduplicationId id, SendCallback callback, long budget) {
         builder.add(record);
+        if (id != null) {
+            if (ids == null) {
+                ids = new ArrayList<>();
+            }
+            ids.add(id);
+        }
         if (count == callbacks.length) {
             callbacks = Arrays.copyOf(callbacks, 2 * count);
         }
@@ -151,6 +185,7 @@ final class PendingBatch {
         PendingBatch original = new PendingBatch(pool.take(), createdNanos);
         original.add(
                 record.withHeaders(record.headers().subList(0, ownHeaders)),
+                idAt(0),
                 new TracedCallback(traced.callback(), traced.span(), 0),
                 budgetBytes);
         original.completionTasks = completionTasks;
@@ -162,7 +197,7 @@ final class PendingBatch {
     private PendingBatch part(List<ByteBuffer> records, int from, int to, long budget, BuilderPool pool) {
         PendingBatch part = new PendingBatch(pool.take(), createdNanos);
         for (int i = from; i < to; i++) {
-            part.add(RecordCodec.decode(records.get(i)), callbacks[i], 0);
+            part.add(RecordCodec.decode(records.get(i)), idAt(i), callbacks[i], 0);
         }
         part.budgetBytes = budget;
         part.build(pool);

@@ -47,6 +47,7 @@ final class PublishPipeline implements PublishSession.Owner {
     private final BuilderPool builders;
     private final PublishSession session;
     private final DeliveryReports reports;
+    private final DeduplicatedSends deduplicated;
     private final ReadySenders readyQueue = new ReadySenders();
     private final FramesInFlight frames = new FramesInFlight();
 
@@ -87,6 +88,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 : ProducerEpochTracker.forRandomId();
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = reports;
+        this.deduplicated = new DeduplicatedSends(config, connection, builders, reports, this::proceed);
         this.retry = connection.backoff();
     }
 
@@ -186,6 +188,9 @@ final class PublishPipeline implements PublishSession.Owner {
             PendingBatch batch = sender.next();
             if (batch == null) {
                 readyQueue.removeFirst();
+            } else if (batch.hasIds()) {
+                readyQueue.removeFirst();
+                deduplicated.send(sender, batch);
             } else if (frames.fitsInWindow(batch)) {
                 readyQueue.rotate();
                 send(sender, batch);

@@ -48,6 +48,11 @@ public final class ScheduledSends {
      * @param request a builder in which the delay or the due time is already set
      */
     public PublishRequest request(Record record, OptionalInt partition, PublishRequest.Builder request) {
+        return request(config, record, partition, request);
+    }
+
+    static PublishRequest request(
+            ProducerConfig config, Record record, OptionalInt partition, PublishRequest.Builder request) {
         io.mq.proto.Record content = RecordProtos.toProto(record);
         request.setTopic(config.topic())
                 .setPayload(content.getPayload())
@@ -142,7 +147,8 @@ public final class ScheduledSends {
         return new Scheduled(
                 response.getPartition(),
                 Fields.unlessEmpty(response.getScheduleId()),
-                response.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(response.getOffset()));
+                response.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(response.getOffset()),
+                response.getDuplicate());
     }
 
     public CompletableFuture<Void> cancel(String scheduleId) {

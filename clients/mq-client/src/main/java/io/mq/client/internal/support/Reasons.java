@@ -31,6 +31,8 @@ public final class Reasons {
     public static final String BROKER_BUSY = "BROKER_BUSY";
 
     /** The server's disk is nearly full. */
+    public static final String UPGRADE_UNFINISHED = "UPGRADE_UNFINISHED";
+
     public static final String DISK_FULL = "DISK_FULL";
 
     /** The user has exceeded a quota. */

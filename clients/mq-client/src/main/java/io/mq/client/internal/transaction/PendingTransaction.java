@@ -6,7 +6,9 @@ import io.mq.client.Consumer;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.consumer.TransactedOffsets;
+import io.mq.client.internal.support.DeduplicationId;
 import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.tracing.SendSpan;
 import io.mq.client.internal.worker.Lease;
 import io.mq.client.internal.worker.TransactedAcks;
@@ -43,6 +45,7 @@ public final class PendingTransaction {
     private final Map<Consumer, TransactedOffsets> offsets = new HashMap<>();
     private final CompletableFuture<Void> success = new CompletableFuture<>();
     private volatile boolean dropsReplies;
+    private volatile boolean needsIds;
     private ClientLoop.Timer timer = () -> {};
     private State state = State.OPEN;
     private MqException failure;
@@ -67,12 +70,23 @@ public final class PendingTransaction {
                         () -> shared.timeouts.execute(() -> failIf(State.OPEN, Errors.transactionTimeout(timeout))));
     }
 
-    /** @param entry the topic, partition and due time */
-    public synchronized void send(String operation, TransactionPublish entry, Record record) {
+    /**
+     * @param entry the topic, partition and due time
+     * @param id null if the message has none
+     */
+    public synchronized void send(String operation, TransactionPublish entry, Record record, DeduplicationId id) {
         requireOpen();
         SendSpan span = shared.tracing.startSend(operation, entry.getTopic(), record);
         try {
-            buffer.send(entry, record, span);
+            buffer.send(
+                    id == null
+                            ? entry
+                            : entry.toBuilder().setDeduplicationId(id.text()).build(),
+                    record,
+                    span);
+            if (id != null && !id.isLenient()) {
+                needsIds = true;
+            }
         } catch (RuntimeException e) {
             if (span != null) {
                 span.failed(e);
@@ -177,11 +191,24 @@ public final class PendingTransaction {
                 call.accept(request);
                 return;
             } catch (MqException e) {
-                if (!dropsReplies || !replies.tryRecoverFrom(e)) {
+                if (!tryOmitIds(request, e) && !(dropsReplies && replies.tryRecoverFrom(e))) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** Removes lenient deduplication ids from a request that a broker has refused because it cannot store them yet. */
+    private boolean tryOmitIds(TransactRequest.Builder request, MqException failure) {
+        if (needsIds
+                || !failure.reason().equals(Reasons.UPGRADE_UNFINISHED)
+                || request.getPublishesList().stream()
+                        .allMatch(each -> each.getDeduplicationId().isEmpty())) {
+            return false;
+        }
+        DeduplicationId.warnOfOmission();
+        request.getPublishesBuilderList().forEach(TransactionPublish.Builder::clearDeduplicationId);
+        return true;
     }
 
     private synchronized TransactRequest.Builder startSubmitting() {

@@ -12,7 +12,7 @@ import io.mq.client.internal.worker.TransactedAcks;
 import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionPublish;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -30,8 +30,10 @@ final class TransactionBuffer {
 
     private final int bytesMax;
 
-    /** The request entries, keyed by their encoded topic, partition and due time. */
-    private final Map<ByteString, TransactionPublish.Builder> publishes = new LinkedHashMap<>();
+    private final List<TransactionPublish.Builder> publishes = new ArrayList<>();
+
+    /** The entries that further messages may join, keyed by their encoded topic, partition and due time. */
+    private final Map<ByteString, TransactionPublish.Builder> open = new HashMap<>();
 
     private final TransactedAcks acks = new TransactedAcks();
     private final List<SendSpan> spans = new ArrayList<>();
@@ -47,14 +49,17 @@ final class TransactionBuffer {
     /**
      * Copies a message into the buffer.
      *
-     * @param entry the topic, partition and due time
+     * @param entry the topic, partition, due time and deduplication id
      * @param span null if tracing is off
      */
     void send(TransactionPublish entry, Record record, SendSpan span) {
         ByteString destination = entry.toByteString();
-        boolean isNew = !publishes.containsKey(destination);
+        boolean isNew = !open.containsKey(destination);
         require(messageCount < MESSAGES_MAX, "messages", MESSAGES_MAX);
-        require(!isNew || publishes.size() < ENTRIES_MAX, "combinations of topic, partition and due time", ENTRIES_MAX);
+        require(
+                !isNew || publishes.size() < ENTRIES_MAX,
+                "combinations of topic, partition, due time and deduplication id",
+                ENTRIES_MAX);
         int overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
         io.mq.proto.Record message = RecordProtos.toProto(span == null ? record : span.addContextTo(record));
         if (span != null && bytes + overhead + message.getSerializedSize() > bytesMax) {
@@ -62,11 +67,23 @@ final class TransactionBuffer {
             message = RecordProtos.toProto(record);
         }
         reserve((long) overhead + message.getSerializedSize());
-        publishes.computeIfAbsent(destination, key -> entry.toBuilder()).addMessages(message);
+        (isNew ? addEntry(entry, destination) : open.get(destination)).addMessages(message);
         messageCount++;
         if (span != null) {
             spans.add(span);
         }
+    }
+
+    private TransactionPublish.Builder addEntry(TransactionPublish entry, ByteString destination) {
+        TransactionPublish.Builder added = entry.toBuilder();
+        publishes.add(added);
+        if (entry.getDeduplicationId().isEmpty()) {
+            open.put(destination, added);
+        } else {
+            // A later message would overtake this one if it joined an earlier entry.
+            open.values().removeIf(earlier -> earlier.getTopic().equals(entry.getTopic()));
+        }
+        return added;
     }
 
     void ack(Lease lease) {
@@ -101,7 +118,7 @@ final class TransactionBuffer {
     TransactRequest.Builder toRequest() {
         acks.takeOverPrefetched();
         TransactRequest.Builder request = TransactRequest.newBuilder().addAllAcks(acks.toProto());
-        publishes.values().forEach(request::addPublishes);
+        publishes.forEach(request::addPublishes);
         return request;
     }
 
@@ -111,6 +128,7 @@ final class TransactionBuffer {
         spans.forEach(span -> span.stored(-1, -1));
         spans.clear();
         publishes.clear();
+        open.clear();
     }
 
     /** Empties the buffer, and has the acked messages redelivered. */
@@ -124,5 +142,6 @@ final class TransactionBuffer {
         spans.forEach(span -> span.failed(why));
         spans.clear();
         publishes.clear();
+        open.clear();
     }
 }

@@ -59,7 +59,8 @@ public final class ListenerSession extends WorkerSession {
                 .setConsumerGroup(config.group())
                 .setConsumerId(config.consumerId().orElse(""))
                 .setStart(config.start().toProto())
-                .setKeyRuns(config.keyRuns());
+                .setKeyRuns(config.keyRuns())
+                .setPriorityOrder(config.priorityOrder());
         config.lease().map(Times::toProto).ifPresent(init::setLease);
         return init;
     }

@@ -55,7 +55,7 @@ public final class Sender {
         long now = System.currentTimeMillis();
         options.stamp(message, to, now);
         Record record = MessageEncoder.toRecord(message);
-        var plain = io.mq.client.Message.of(record);
+        var plain = ForeignProperties.withDeduplicationId(record);
         var encoded =
                 destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
         Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());

@@ -1,0 +1,66 @@
+package io.mq.client.internal.support;
+
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A message's deduplication id.
+ *
+ * @param isLenient whether the message is sent without the id while the broker's upgrade is unfinished
+ */
+public record DeduplicationId(String text, boolean isLenient) {
+    private static final int CHARS_MAX = 256;
+
+    /** The heap size of this record, its string and its list entry, without the characters. */
+    private static final int OVERHEAD_BYTES = 72;
+
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
+    public DeduplicationId {
+        if (text.isEmpty() || lengthOf(text) > CHARS_MAX) {
+            throw new IllegalArgumentException(
+                    "the deduplication id has %d characters, expected 1 to %d".formatted(lengthOf(text), CHARS_MAX));
+        }
+    }
+
+    /** Replaces a text that is too long with its hash. */
+    public static DeduplicationId lenient(String text) {
+        return new DeduplicationId(lengthOf(text) > CHARS_MAX ? HexFormat.of().formatHex(hash(text)) : text, true);
+    }
+
+    /** Logs the first time that a lenient id is left out. */
+    public static void warnOfOmission() {
+        if (HAS_WARNED.compareAndSet(false, true)) {
+            System.getLogger(DeduplicationId.class.getName())
+                    .log(
+                            Level.WARNING,
+                            "Duplicates are not detected until the upgrade is finished; run 'mq cluster upgrade'");
+        }
+    }
+
+    /** Returns the partition that the broker would choose for a message with this id and no key. */
+    public int partition(int partitions) {
+        return Math.floorMod(ByteBuffer.wrap(hash(text)).getLong(), partitions);
+    }
+
+    public int heapBytes() {
+        return OVERHEAD_BYTES + 2 * text.length();
+    }
+
+    private static int lengthOf(String text) {
+        return text.codePointCount(0, text.length());
+    }
+
+    private static byte[] hash(String text) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

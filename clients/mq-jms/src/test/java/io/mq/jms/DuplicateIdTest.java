@@ -1,0 +1,76 @@
+package io.mq.jms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.jms.internal.spi.NamedXid;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
+import jakarta.jms.Message;
+import jakarta.jms.XAJMSContext;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Test;
+
+class DuplicateIdTest extends WithXaBroker {
+    private static final String ID = "_AMQ_DUPL_ID";
+
+    private static JMSProducer with(JMSContext context, Object id) {
+        return context.createProducer().setProperty(ID, id);
+    }
+
+    @Test
+    void everyKindOfSendRecognizesARepeat() throws Exception {
+        with(plain, "a").send(orders, "first").send(orders, "plain");
+        with(plain, "a").setDeliveryDelay(1).send(orders, "delayed");
+        CompletableFuture<Message> sent = new CompletableFuture<>();
+        with(plain, "a")
+                .setAsync(new CompletionListener() {
+                    @Override
+                    public void onCompletion(Message message) {
+                        sent.complete(message);
+                    }
+
+                    @Override
+                    public void onException(Message message, Exception failure) {
+                        sent.completeExceptionally(failure);
+                    }
+                })
+                .send(orders, "asynchronous");
+        sent.join();
+        try (JMSContext transacted = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            with(transacted, "a").send(orders, "transacted");
+            with(transacted, "b").send(orders, "second");
+            transacted.commit();
+        }
+        try (XAJMSContext xa = factory.createXAContext()) {
+            Xid xid = NamedXid.random();
+            xa.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            with(xa, "b").send(orders, "xa");
+            with(xa, "c").send(orders, "third");
+            xa.getXAResource().end(xid, XAResource.TMSUCCESS);
+            xa.getXAResource().prepare(xid);
+            xa.getXAResource().commit(xid, false);
+        }
+
+        assertThat(drain(orders)).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void anyValueIsAcceptedAndStaysOnTheMessage() throws JMSException {
+        String tooLong = "x".repeat(300);
+        for (Object id : List.of(7L, tooLong + 1, tooLong + 2, "")) {
+            with(plain, id).send(orders, "m").send(orders, "m");
+        }
+
+        try (JMSConsumer consumer = plain.createConsumer(orders)) {
+            for (Object id : List.of(7L, tooLong + 1, tooLong + 2, "", "")) {
+                assertThat(consumer.receive().getObjectProperty(ID)).isEqualTo(id);
+            }
+        }
+    }
+}
