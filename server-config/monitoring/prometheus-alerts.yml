@@ -158,7 +158,9 @@ groups:
           description: "'mq group describe {{ $labels.group }}' shows the likely cause and the next step."
 
       - alert: MqGroupFallingBehind
-        expr: max by (job, group, topic) (mq_group_lag_messages > 1000 and deriv(mq_group_lag_messages[10m]) > 0)
+        expr: >-
+          max by (job, group, topic) (mq_group_lag_messages > 1000 and deriv(mq_group_lag_messages[10m]) > 0)
+          unless on (job, group) mq_group_paused == 1
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -166,7 +168,9 @@ groups:
           description: "'mq group describe {{ $labels.group }}' shows its members and partitions."
 
       - alert: MqGroupLate
-        expr: max by (job, group, topic) (mq_group_lag_seconds) > 3600
+        expr: >-
+          max by (job, group, topic) (mq_group_lag_seconds) > 3600
+          unless on (job, group) mq_group_paused == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -174,7 +178,9 @@ groups:
           description: "'mq group describe {{ $labels.group }}' shows whether it has members, and where they are."
 
       - alert: MqQueuePaused
-        expr: max by (job, group, topic) (mq_queue_paused_partitions) > 0
+        expr: >-
+          max by (job, group, topic) (mq_queue_paused_partitions) > 0
+          unless on (job, group) mq_group_paused == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -40,7 +40,7 @@ export function withQuery(target, parameters = {}) {
 export const urlOf = target => new URL(`api/v1/${target}`, location.origin + new URL(document.baseURI).pathname).href;
 
 /** Resolves to the response where it is a success, and rejects with a {@link Problem} where not. */
-export async function request(method, target, { body, signal, authorization = caller.authorization } = {}) {
+export async function request(method, target, { body, headers, signal, authorization = caller.authorization } = {}) {
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
   const response = await fetch(urlOf(target), {
@@ -50,6 +50,7 @@ export async function request(method, target, { body, signal, authorization = ca
       'X-Requested-With': 'mq-console',
       ...(authorization && { Authorization: authorization }),
       ...(body && { 'Content-Type': 'application/json' }),
+      ...headers,
     },
     body: body && JSON.stringify(body),
     cache: 'no-store',

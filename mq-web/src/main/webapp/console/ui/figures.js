@@ -11,9 +11,14 @@ const TRENDS = { rising: { arrow: 'â†—', tone: 'warning' }, falling: { arrow: 'â
 
 export const topicLink = name => html`<a href=${link`topics/${name}`} title=${name}>${name}</a>`;
 export const groupLink = name => html`<a href=${link`groups/${name}`} title=${name}>${name}</a>`;
-export const stateOf = ({ state, stalls }) => (stalls?.length > 0
-  ? html`<span title=${stalls[0].description}><${Badge} tone="critical">Stalled<//></span>`
-  : html`<${Badge} tone=${STATE_TONES[state]}>${words(state)}<//>`);
+export function stateOf({ state, stalls, pause }) {
+  if (pause) {
+    return html`<${Badge}>Paused<//>`;
+  }
+  return stalls?.length > 0
+    ? html`<span title=${stalls[0].description}><${Badge} tone="critical">Stalled<//></span>`
+    : html`<${Badge} tone=${STATE_TONES[state]}>${words(state)}<//>`;
+}
 
 /** Zeros step back, so that the eye finds the rest. */
 export const quiet = format => value => (value ? format(value) : html`<span class="muted">${format(value)}</span>`);

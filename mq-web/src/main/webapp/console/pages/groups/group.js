@@ -9,6 +9,7 @@ import { html } from '../../ui/html.js';
 import { Badge, Heading, Loaded, Tabs } from '../../ui/parts.js';
 import { PurgeGroup } from '../../ui/purge.js';
 import { OpenMessages, Why } from './delivery.js';
+import { PauseNotice, PauseOrResume } from './pause.js';
 import { Problems } from './problems.js';
 import { Members, Progress } from './progress.js';
 import { Seek } from './seek.js';
@@ -36,12 +37,14 @@ export function Group({ name, tabName, query }) {
   return html`
     <${Heading} title=${name} parent=${{ label: 'Groups', href: '#/groups' }}
         badge=${group && html`${stateOf(group)}<${Badge}>${words(group.ackMode)}<//>`}>
+      ${group && may('group', 'seek') && html`<${PauseOrResume} name=${name} pause=${group.pause} />`}
       ${group?.ackMode === 'QUEUE' && may('group', 'seek') && html`
         <${Opener} dialog=${PurgeGroup} with=${{ name, topics }}>Purge<//>`}
       ${group && may('group', 'seek') && html`
         <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
     <//>
     <${Loaded} from=${{ ...polled, data: group }}>${() => html`
+      ${group.pause && html`<${PauseNotice} ...${group.pause} />`}
       ${group.stalls?.map(stall => html`
         <${Stall} name=${name} stall=${stall} members=${group.members} maySeek=${may('group', 'seek')} />`)}
       <${Problems} name=${name} problems=${group.problems} hasDead=${group.topics.some(queue => queue.dead > 0)} />

@@ -30,6 +30,8 @@ const OF_A_QUEUE = [
   { name: 'backoffMax', label: 'Longest backoff', hint: 'Where the doubling ends.' },
   { name: 'brakePercent', label: 'Brake', hint: 'A partition pauses when more percent than this die.' },
   { name: 'prefetch', label: 'Prefetch', hint: 'Unsettled messages of each subscriber.' },
+  { name: 'rateLimit', label: 'Rate limit', hint: 'Deliveries per second over all workers; 0 for no limit.' },
+  { name: 'concurrencyLimit', label: 'Concurrency limit', hint: 'Messages that all workers hold; 0 for no limit.' },
 ];
 
 export const maySet = may => may('group', 'consume') || may('group', 'seek');

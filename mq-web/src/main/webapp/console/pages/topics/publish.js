@@ -5,6 +5,8 @@ import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
 import { contentOf, draftOf, Editor, extrasOf } from '../messages/editor.js';
 
+const PRIORITIES = [['', 'Default'], ...[...'9876543210'].map(digit => [digit])];
+
 const listeners = new Set();
 
 /** Returns the function that ends the listening. */
@@ -16,10 +18,19 @@ export function onPublished(listener) {
 /** Begins with a copy of `message`, where there is one. */
 export function Publish({ topic, message }) {
   const [draft, setDraft] = useState(() => draftOf(message));
-  async function publish({ to = topic, ...options }) {
+  async function publish({ to = topic, id, priority, ...options }) {
     const body = { ...contentOf(draft), ...extrasOf(draft), ...options };
-    const done = await api.post(path`topics/${to.trim()}/messages`, body);
+    if (priority) {
+      body.headers['mq.priority'] = priority;
+    }
+    // A display string (RFC 9651) can hold any character.
+    const headers = id && { 'Idempotency-Key': `%"${encodeURIComponent(id)}"` };
+    const done = await api.post(path`topics/${to.trim()}/messages`, body, { headers });
     listeners.forEach(listener => listener());
+    if (done.duplicate) {
+      const first = done.scheduleId ?? `partition ${done.partition}, offset ${done.offset}`;
+      return `Duplicate of ${first}; nothing was stored`;
+    }
     return done.scheduleId
       ? `Scheduled as ${done.scheduleId}`
       : `Published to ${done.topic}, partition ${done.partition}, offset ${done.offset}`;
@@ -29,11 +40,13 @@ export function Publish({ topic, message }) {
       <${Editor} draft=${draft} onChange=${setDraft} hasKey />
       ${message && html`<${Field} name="to" label="Topic" initial=${topic} required />`}
       <details>
-        <summary>Partition, delay, time to live</summary>
+        <summary>Partition, delay, time to live, priority, id</summary>
         <div class="fields">
           <${Field} name="partition" label="Partition" placeholder="By the key" inputmode="numeric" />
           <${Field} name="delay" label="Delay" hint="Such as 30s or 2h." />
           <${Field} name="ttl" label="Time to live" hint="Such as 5m or 7d." />
+          <${Field} name="priority" label="Priority" options=${PRIORITIES} hint="9 is the most urgent." />
+          <${Field} name="id" label="Deduplication id" hint="A repeat within the topic's window stores nothing." />
         </div>
       </details>
     <//>`;

@@ -30,6 +30,7 @@ const CONFIG = [
     hint: 'Moves older messages to the object store: 1h, or 0s for all full segments.',
   },
   { name: 'ttl', label: 'Time to live', hint: 'How long a message is delivered: 1h or forever.' },
+  { name: 'deduplicationWindow', label: 'Deduplication window', hint: 'How long an id is remembered: 1s to 7d.' },
   { name: 'messageBytesMax', label: 'Largest message', format: limit, hint: 'Bytes of key, payload and headers.' },
   { name: 'keepUnsettled', label: 'Keep unsettled', options: YES_OR_NO, hint: 'Retention waits for queue groups.' },
   { name: 'deleteSettled', label: 'Delete settled', options: YES_OR_NO, hint: 'Deletes messages that no group still needs.' },

@@ -42,6 +42,8 @@ class OperationCoverageTest {
             group list: LIST_GROUPS
             group describe: DESCRIBE_GROUP
             group alter: ALTER_GROUP
+            group pause: PAUSE_GROUP
+            group resume: RESUME_GROUP
             group delete: DELETE_GROUP
             group seek: SEEK
             group purge: PURGE_GROUP

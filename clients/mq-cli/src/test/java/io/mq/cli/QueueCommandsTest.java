@@ -99,4 +99,17 @@ class QueueCommandsTest extends WithRecordingNode {
 
         assertThat(requests).singleElement().asString().contains("\"removeHeaders\":[\"old\"]");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "group alter g --rate-limit 5/d",
+                "group alter g --concurrency-limit x",
+                "publish t m --priority 10",
+                "publish t --deduplication-id a"
+            })
+    void invalidControlsSendNothing(String line) {
+        mq.run(line).failed(2);
+        assertThat(requests).isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.mq.ejb.monitoring;
 
+import io.mq.core.message.DeliveryLimits;
 import io.mq.core.queue.QueueStatistics;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -16,6 +17,12 @@ final class QueueMetricSnapshots {
     private final GaugeSnapshot.Builder bytes = gauge("mq_queue_state_bytes", "Heap used by a queue group's state.");
     private final GaugeSnapshot.Builder paused =
             gauge("mq_queue_paused_partitions", "Paused partitions. The group's problems give the cause.");
+    private final GaugeSnapshot.Builder rateLimit =
+            gauge("mq_queue_rate_limit", "The most deliveries per second; 0 for no limit.");
+    private final GaugeSnapshot.Builder concurrencyLimit =
+            gauge("mq_queue_concurrency_limit", "The most leased messages; 0 for no limit.");
+    private final GaugeSnapshot.Builder throttled =
+            gauge("mq_queue_throttled", "1 on the coordinator while a limit allows no further lease.");
     private final CounterSnapshot.Builder ended = CounterSnapshot.builder()
             .name("mq_queue_ended_messages")
             .help("Messages that have left a queue group since it was created, by final state.");
@@ -42,7 +49,22 @@ final class QueueMetricSnapshots {
         paused.dataPoint(StatusCollector.point(labels, queue.pausedPartitions()));
     }
 
+    void addLimits(String group, DeliveryLimits limits, boolean isThrottled) {
+        Labels labels = Labels.of("group", group);
+        rateLimit.dataPoint(StatusCollector.point(labels, limits.rate()));
+        concurrencyLimit.dataPoint(StatusCollector.point(labels, limits.concurrency()));
+        throttled.dataPoint(StatusCollector.point(labels, isThrottled ? 1 : 0));
+    }
+
     List<MetricSnapshot> build() {
-        return List.of(messages.build(), oldest.build(), bytes.build(), paused.build(), ended.build());
+        return List.of(
+                messages.build(),
+                oldest.build(),
+                bytes.build(),
+                paused.build(),
+                ended.build(),
+                rateLimit.build(),
+                concurrencyLimit.build(),
+                throttled.build());
     }
 }

@@ -277,6 +277,16 @@ final class StatusCollector implements MultiCollector {
                 "Messages skipped because they cannot be decoded, once per reader.",
                 topics,
                 TopicCounters::unreadableMessages));
+        all.add(topicCounter(
+                "mq_topic_duplicates",
+                "Publishes that repeated a deduplication id.",
+                topics,
+                TopicCounters::duplicates));
+        all.add(topicGauge(
+                "mq_topic_deduplication_ids",
+                "Deduplication ids in memory.",
+                topics,
+                t -> broker.publisher().deduplicator().countOf(t.topic())));
     }
 
     private void addGroups(List<MetricSnapshot> all) {
@@ -290,6 +300,8 @@ final class StatusCollector implements MultiCollector {
         GaugeSnapshot.Builder stalled = GaugeSnapshot.builder()
                 .name("mq_group_stalled")
                 .help("1 while the group has consumers and waiting messages, but makes no progress.");
+        GaugeSnapshot.Builder paused =
+                GaugeSnapshot.builder().name("mq_group_paused").help("1 while the group is paused.");
         QueueMetricSnapshots queues = new QueueMetricSnapshots();
         for (String name : broker.groups().names()) {
             try {
@@ -300,12 +312,20 @@ final class StatusCollector implements MultiCollector {
                                 lag.dataPoint(point(Labels.of("group", name, "topic", topic), (double) messages)));
                 members.dataPoint(point(Labels.of("group", name), group.memberCount()));
                 stalled.dataPoint(point(Labels.of("group", name), group.stalls().isEmpty() ? 0 : 1));
+                paused.dataPoint(point(Labels.of("group", name), group.pause().isPresent() ? 1 : 0));
+                if (group.settings().isQueue()) {
+                    queues.addLimits(
+                            name,
+                            group.settings().limits(),
+                            broker.queues().dispatchers().isThrottled(name));
+                }
             } catch (BrokerException goneMeanwhile) {
                 // The group was deleted concurrently.
             }
         }
         all.add(lag.build());
         all.add(stalled.build());
+        all.add(paused.build());
         all.add(members.build());
         all.addAll(queues.build());
     }

@@ -15,6 +15,8 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.WorkRequest;
 import io.mq.core.session.Audit;
@@ -365,5 +367,28 @@ class BrokerMetricsTest {
         broker.drain();
 
         assertThat(scrape()).containsEntry("mq_ready", 0.0);
+    }
+
+    @Test
+    void duplicatesAndPausesAreReported() {
+        createTopic("orders", 1);
+        PublishRequest request = new PublishRequest(
+                "orders",
+                OptionalInt.empty(),
+                new Record(Optional.empty(), ByteBuffer.allocate(1), List.of()),
+                false,
+                Optional.empty(),
+                Due.NOW,
+                DeduplicationId.parse("id", "a"));
+        for (int i = 0; i < 3; i++) {
+            broker.publisher().publish(request).join();
+        }
+        broker.groups().commit("billing", "orders", 0, 0, "").join();
+        broker.groups().configurer().pause("billing", Optional.empty()).join();
+
+        assertThat(scrape())
+                .containsEntry("mq_topic_duplicates_total{topic=\"orders\"}", 2.0)
+                .containsEntry("mq_topic_deduplication_ids{topic=\"orders\"}", 1.0)
+                .containsEntry("mq_group_paused{group=\"billing\"}", 1.0);
     }
 }

@@ -4,10 +4,13 @@ import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -56,11 +59,12 @@ final class SavedGroups {
                 .toList();
     }
 
-    /** Reduces group descriptions to the fields that a backup stores: name, settings and committed offsets. */
+    /** Reduces group descriptions to the fields that a backup stores: name, settings, pause and committed offsets. */
     static List<Json> asSaved(List<Json> descriptions, String topic) {
         return descriptions.stream()
                 .map(group -> Json.of("name", group.text("group"))
                         .with("settings", group.object("settings"))
+                        .with("pause", group.has("pause") ? group.object("pause") : null)
                         .with("partitions", committed(group, topic)))
                 .toList();
     }
@@ -109,6 +113,9 @@ final class SavedGroups {
             Route route = Route.of("groups", group.text("name"));
             if (rest.find(route).isEmpty()) {
                 rest.send("PUT", route, group.object("settings"));
+                if (group.has("pause")) {
+                    restorePause(rest, route, group.object("pause"));
+                }
             }
         }
         byPartition.forEach((partition, bookmarks) -> {
@@ -121,5 +128,20 @@ final class SavedGroups {
                                 .with("topic", topic));
             }
         });
+    }
+
+    /** Pauses a group for the time that is left of its saved pause. */
+    private static void restorePause(RestClient rest, Route group, Json pause) {
+        Optional<Long> secondsLeft = pause.find("until")
+                .map(until ->
+                        Duration.between(Instant.now(), Instant.parse(until)).toSeconds());
+        if (secondsLeft.isEmpty() || secondsLeft.get() > 0) {
+            rest.send(
+                    "POST",
+                    group.below("pause"),
+                    Json.of(
+                            "duration",
+                            secondsLeft.map(seconds -> seconds + "s").orElse(null)));
+        }
     }
 }

@@ -93,6 +93,9 @@ public final class ConsumeCommand implements Runnable {
             description = "Number of --exec commands to run in parallel, in a queue group. Default: 1.")
     private Integer concurrency = 1;
 
+    @Option(names = "--priority-order", description = "In a queue group, take messages with a higher priority first.")
+    private boolean isByPriority;
+
     @Option(
             names = {"--quiet", "-q"},
             description = "Do not print the terminal hint about waiting for messages.")
@@ -142,6 +145,7 @@ public final class ConsumeCommand implements Runnable {
                 || known.map(it -> it.text("ackMode").equals("QUEUE")).orElse(group != null && command != null);
         OptionValues.require(
                 concurrency == 1 || (isQueue && command != null), "--concurrency requires --exec and a queue group");
+        OptionValues.require(isQueue || !isByPriority, "--priority-order requires a queue group; use --queue");
         OptionValues.require(
                 to == null || !isQueue, "--to cannot be used with a queue group, which does not deliver by offset");
         if (from != null && known.filter(this::hasCommitted).isPresent()) {
@@ -153,7 +157,7 @@ public final class ConsumeCommand implements Runnable {
                     + "' until Ctrl-C; use --exit to stop after the existing messages.");
         }
         if (isQueue) {
-            new QueueReader(spec, sink, shell).read(call.rest(), concurrency);
+            new QueueReader(spec, sink, shell).read(call.rest(), concurrency, isByPriority);
         } else {
             new LogReader(spec, sink, shell.stop()).read(call.rest(), described);
         }

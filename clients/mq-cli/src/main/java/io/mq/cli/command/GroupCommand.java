@@ -81,6 +81,20 @@ public record GroupCommand(CliInvocation call) {
                 description = "Maximum unsettled messages per gRPC Subscribe stream.")
         private Integer prefetch;
 
+        @Option(
+                names = "--rate-limit",
+                converter = OptionValues.RateOrNone.class,
+                paramLabel = "RATE",
+                description = "Maximum deliveries over all workers, such as 100/s, 30/m or 500/h, or none.")
+        private Double rateLimit;
+
+        @Option(
+                names = "--concurrency-limit",
+                converter = OptionValues.CountOrNone.class,
+                paramLabel = "N",
+                description = "Maximum messages that all workers hold at once, or none.")
+        private Integer concurrencyLimit;
+
         /**
          * Returns whether the user gave a setting that only queue groups have. Such a setting makes the node create a
          * queue group.
@@ -99,7 +113,9 @@ public record GroupCommand(CliInvocation call) {
                     .with("backoffMax", backoffMax)
                     .with("afterLastAttempt", afterLastAttempt)
                     .with("brakePercent", brakePercent)
-                    .with("prefetch", prefetch);
+                    .with("prefetch", prefetch)
+                    .with("rateLimit", rateLimit)
+                    .with("concurrencyLimit", concurrencyLimit);
         }
     }
 
@@ -172,6 +188,7 @@ public record GroupCommand(CliInvocation call) {
             // The causes go to standard error, so that scripts still read one line per group.
             groups.forEach(
                     group -> GroupHealth.stallLines(group.text("name"), group).forEach(call.shell()::printStatus));
+            groups.forEach(group -> GroupHealth.limitLine(group).ifPresent(call.shell()::printStatus));
         }
     }
 
@@ -191,12 +208,16 @@ public record GroupCommand(CliInvocation call) {
                                 "lagSeconds",
                                 "trend",
                                 "memberCount")
+                        .lines(
+                                group.has("pause")
+                                        ? List.of(GroupHealth.pauseLine(name, group.object("pause")))
+                                        : List.of())
                         .lines(GroupHealth.stallLines(name, group))
                         .lines(group.texts("problems"))
                         .lines(group.texts("compactedTopics").stream()
                                 .map(topic -> "Topic '" + topic + "' is compacted, so its lag is an upper bound.")
                                 .toList())
-                        .fields(group.object("settings"))
+                        .fields(GroupHealth.withShownLimits(group.object("settings")))
                         .table(
                                 group.objects("topics"),
                                 "topic",
@@ -265,6 +286,25 @@ public record GroupCommand(CliInvocation call) {
         // Check that the group exists, because the PATCH would create a new group for a mistyped name.
         call.rest().get(group);
         call.done(call.rest().send("PATCH", group, settings.toJson()), "Changed group '" + name + "'.");
+    }
+
+    @Command(name = "pause", description = "Stop deliveries. Consumers stay connected and finish what they hold.")
+    void pause(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Option(
+                            names = "--for",
+                            paramLabel = "DURATION",
+                            description =
+                                    "Resume after this duration, such as 10m. Default: wait for 'mq group resume'.")
+                    String duration) {
+        Json pause = call.rest().send("POST", Route.of("groups", name, "pause"), Json.of("duration", duration));
+        call.done(pause, GroupHealth.pauseLine(name, pause));
+    }
+
+    @Command(name = "resume", description = "End a group's pause.")
+    void resume(@Parameters(paramLabel = "GROUP") String name) {
+        call.rest().send("POST", Route.of("groups", name, "resume"), null);
+        call.done(Json.of("resumed", name), "Resumed group '" + name + "'.");
     }
 
     @Command(

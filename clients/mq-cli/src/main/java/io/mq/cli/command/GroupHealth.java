@@ -1,19 +1,48 @@
 package io.mq.cli.command;
 
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.Units;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Prepares a group's state and stalls for text output. */
+/** Prepares a group's state, stalls and limits for text output. */
 final class GroupHealth {
 
     private GroupHealth() {}
 
-    /** Returns a copy of a group with the state "stalled" if it has stalls. The API calls such a group "stuck". */
+    /** Returns a group with the state "paused" or "stalled" where it applies. The API has neither state. */
     static Json withShownState(Json group) {
-        return group.objects("stalls").isEmpty()
-                ? group
-                : new Json(group.members().deepCopy()).with("state", "stalled");
+        if (!group.has("pause") && group.objects("stalls").isEmpty()) {
+            return group;
+        }
+        return new Json(group.members().deepCopy()).with("state", group.has("pause") ? "paused" : "stalled");
+    }
+
+    static String pauseLine(String name, Json pause) {
+        return "Group '%s' is paused until %s."
+                .formatted(name, pause.find("until").orElse("it is resumed"));
+    }
+
+    /** Returns a copy of a group's settings with the limits as their options take them. */
+    static Json withShownLimits(Json settings) {
+        Json shown = new Json(settings.members().deepCopy());
+        settings.find("rateLimit")
+                .map(Double::valueOf)
+                .ifPresent(rate -> shown.with("rateLimit", rate == 0 ? "none" : Units.rate(rate)));
+        return settings.text("concurrencyLimit").equals("0") ? shown.with("concurrencyLimit", "none") : shown;
+    }
+
+    /** Describes the limits in a group's summary, if it has any. */
+    static Optional<String> limitLine(Json summary) {
+        List<String> limits = new ArrayList<>();
+        summary.find("rateLimit").map(Double::valueOf).map(Units::rate).ifPresent(limits::add);
+        summary.find("concurrencyLimit").map("%s at once"::formatted).ifPresent(limits::add);
+        return limits.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "Group '%s' is limited to %s.".formatted(summary.text("name"), String.join(" and ", limits)));
     }
 
     /** Returns two lines for each stall: the cause and the next step. */

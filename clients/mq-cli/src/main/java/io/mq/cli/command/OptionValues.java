@@ -39,6 +39,23 @@ public final class OptionValues {
         }
     }
 
+    /** Reads a rate per second, which is 0 for "none". */
+    static final class RateOrNone implements ITypeConverter<Double> {
+        @Override
+        public Double convert(String text) throws Exception {
+            return converter(Units::parseRate).convert(text);
+        }
+    }
+
+    /** Reads a count, which is 0 for "none". */
+    static final class CountOrNone implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) throws Exception {
+            return converter(count -> count.equals("none") ? 0 : (int) parseNonNegative(count, Integer.MAX_VALUE))
+                    .convert(text);
+        }
+    }
+
     /** A time whose relative form, such as 2h, lies in the future. */
     record DueTime(Instant time) {}
 

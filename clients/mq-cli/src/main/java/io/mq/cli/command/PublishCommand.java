@@ -3,6 +3,7 @@ package io.mq.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.batch.HeaderLists;
+import io.mq.batch.Priority;
 import io.mq.cli.command.OptionValues.Header;
 import io.mq.cli.input.InputFormat;
 import io.mq.cli.input.InputMessages;
@@ -111,6 +112,18 @@ public final class PublishCommand implements Runnable {
     private Duration ttl;
 
     @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "From 0 to 9. Workers that ask for priority order get higher priorities first. Default: 4.")
+    private Integer priority;
+
+    @Option(
+            names = {"--deduplication-id", "--id"},
+            paramLabel = "ID",
+            description = "Store nothing if the topic has seen this ID within its deduplication window.")
+    private String deduplicationId;
+
+    @Option(
             names = {"--tombstone", "-Z"},
             description =
                     "Publish empty payloads as tombstones, which delete their keys from a compacted topic. With --key, publish one tombstone.")
@@ -132,6 +145,10 @@ public final class PublishCommand implements Runnable {
         OptionValues.require(
                 !isTombstone || key == null || (text == null && file == null),
                 "--tombstone with --key takes no payload; omit TEXT and --file");
+        OptionValues.require(!"".equals(deduplicationId), "--deduplication-id must not be empty");
+        OptionValues.require(
+                deduplicationId == null || text != null || isWhole || (isTombstone && key != null),
+                "--deduplication-id identifies one message; specify TEXT or --whole");
         try {
             if (isTombstone && key != null) {
                 publishOne(format().parse(new byte[0]));
@@ -161,6 +178,10 @@ public final class PublishCommand implements Runnable {
         if (ttl != null) {
             OptionValues.require(!ttl.isZero(), "--ttl must be at least 1ms");
             named.put("mq.ttl", Long.toString(ttl.toMillis()));
+        }
+        if (priority != null) {
+            OptionValues.require(priority <= Priority.MAX, "--priority must be between 0 and 9");
+            named.put(Priority.HEADER, priority.toString());
         }
         Content given = new Content(
                 Optional.ofNullable(key).map(Objects.requireNonNullElse(encoding, Encoding.UTF8)::decode),
@@ -204,18 +225,22 @@ public final class PublishCommand implements Runnable {
 
     /** Publishes one message over REST, which is faster than opening a gRPC stream. */
     private void publishOne(InputMessage message) {
-        Json stored = call.rest()
-                .send(
-                        "POST",
-                        Route.of("topics", topic, "messages"),
-                        message.toRequest().with("delay", delay).with("deliverAt", deliverAt));
-        call.done(
-                stored,
-                stored.find("scheduleId")
-                        .map(id -> "Scheduled as " + id + ".")
-                        .orElse("Published to '%s' at %s:%s."
-                                .formatted(topic, stored.text("partition"), stored.text("offset"))));
+        Route route = Route.of("topics", topic, "messages");
+        Json request = message.toRequest().with("delay", delay).with("deliverAt", deliverAt);
+        Json stored = deduplicationId == null
+                ? call.rest().send("POST", route, request)
+                : call.rest().postOnce(route, request, deduplicationId);
+        call.done(stored, describe(stored));
         call.shell().out().flush();
+    }
+
+    private String describe(Json stored) {
+        Optional<String> scheduleId = stored.find("scheduleId");
+        String place = stored.text("partition") + ":" + stored.text("offset");
+        if (stored.has("duplicate")) {
+            return "Duplicate of %s in '%s'; nothing was stored.".formatted(scheduleId.orElse(place), topic);
+        }
+        return scheduleId.map("Scheduled as %s."::formatted).orElse("Published to '%s' at %s.".formatted(topic, place));
     }
 
     private void stream(InputMessages messages, boolean isTyped) {

@@ -107,6 +107,12 @@ public record TopicCommand(CliInvocation call) {
                 description = "The age at which the active segment is closed for compaction. Default: 1d.")
         private String compactionLagMax;
 
+        @Option(
+                names = {"--deduplication-window", "--dupe-window"},
+                paramLabel = "DURATION",
+                description = "How long a deduplication ID is remembered, from 1s to 7d. Default: 5m.")
+        private String deduplicationWindow;
+
         Json toJson() {
             Json config = Json.of("retention", retention)
                     .with("retentionBytes", Size.orNull(retentionBytes))
@@ -120,6 +126,7 @@ public record TopicCommand(CliInvocation call) {
                     .with("tombstoneRetention", tombstoneRetention)
                     .with("compactionLagMin", compactionLagMin)
                     .with("compactionLagMax", compactionLagMax)
+                    .with("deduplicationWindow", deduplicationWindow)
                     .with("validateCompressed", validatesCompressed);
             return Json.of("partitions", partitions)
                     .with("config", config.names().isEmpty() ? null : config);

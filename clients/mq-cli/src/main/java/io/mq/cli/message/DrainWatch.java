@@ -61,6 +61,11 @@ final class DrainWatch {
         if (queue.get().number("ready") + leased + delayed == 0) {
             return true;
         }
+        if (group.has("pause")) {
+            show("the group is paused; 'mq group resume %s' ends the pause".formatted(group.text("group")));
+            idleAtLastProgress = idle;
+            return false;
+        }
         Optional<String> pause = group.texts("problems").stream()
                 .filter(problem -> problem.contains("topic '%s' is paused".formatted(topic)))
                 .findFirst();

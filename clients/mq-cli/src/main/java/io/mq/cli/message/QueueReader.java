@@ -68,11 +68,11 @@ public final class QueueReader {
     }
 
     /** Consumes until a stop condition is met, and returns the number of messages acknowledged. */
-    public long read(RestClient rest, int concurrency) {
+    public long read(RestClient rest, int concurrency, boolean isByPriority) {
         turns.release(concurrency);
         return Grpc.with(rest, client -> {
             shell.stop().watch();
-            spec.topics().forEach(topic -> startWorker(client, topic, concurrency));
+            spec.topics().forEach(topic -> startWorker(client, topic, concurrency, isByPriority));
             try {
                 awaitEnd(rest);
                 return acknowledged.get();
@@ -83,10 +83,11 @@ public final class QueueReader {
         });
     }
 
-    private void startWorker(MqClient client, String topic, int concurrency) {
+    private void startWorker(MqClient client, String topic, int concurrency, boolean isByPriority) {
         WorkerConfig config = WorkerConfig.group(group, topic)
                 .start(spec.from().toStart())
                 .concurrency(concurrency)
+                .priorityOrder(isByPriority)
                 .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
                 .settlementListener(this::onSettled)
                 .build();

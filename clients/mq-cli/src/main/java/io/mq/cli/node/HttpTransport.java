@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -55,14 +56,14 @@ final class HttpTransport {
     }
 
     /** @param body the JSON request body, or an empty string */
-    Response send(String method, Route route, String body, String accept) {
+    Response send(String method, Route route, String body, Map<String, String> headers) {
         URI server = target.server();
         String outcomeWarning = method.equals("GET") ? "" : ", but may have applied the change";
         try (Socket socket = new Socket(Proxy.NO_PROXY);
                 DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
             connection.bind(connect(socket));
             ClassicHttpResponse response = new HttpRequestExecutor()
-                    .execute(request(method, route, body, accept), connection, HttpCoreContext.create());
+                    .execute(request(method, route, body, headers), connection, HttpCoreContext.create());
             return new Response(
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
@@ -85,11 +86,11 @@ final class HttpTransport {
                 : "retry if the node is still starting, or check that it uses TLS on this port";
     }
 
-    private ClassicHttpRequest request(String method, Route route, String body, String accept) {
+    private ClassicHttpRequest request(String method, Route route, String body, Map<String, String> headers) {
         ClassicHttpRequest request =
                 new BasicClassicHttpRequest(method, target.server().getRawPath() + "/api/v1" + route.text());
         request.addHeader("Host", target.server().getRawAuthority());
-        request.addHeader("Accept", accept);
+        headers.forEach(request::addHeader);
         request.addHeader("User-Agent", USER_AGENT);
         target.credentials().ifPresent(who -> request.addHeader("Authorization", who.authorization()));
         if (!method.equals("GET")) {

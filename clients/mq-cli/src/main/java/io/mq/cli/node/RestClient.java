@@ -9,7 +9,9 @@ import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.StopRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.hc.core5.http.HttpStatus;
@@ -79,6 +81,12 @@ public final class RestClient {
         return json(execute(method, route, body, JSON));
     }
 
+    /** Posts with an idempotency key. The key is sent as a display string (RFC 9651), which can hold any character. */
+    public Json postOnce(Route route, Json body, String key) {
+        String escaped = HexFormat.of().withPrefix("%").formatHex(key.getBytes(UTF_8));
+        return json(execute("POST", route, body, Map.of("Accept", JSON, "Idempotency-Key", "%\"" + escaped + "\"")));
+    }
+
     /** Creates a resource. Returns false if an identical resource already existed. */
     public boolean create(Route route, Json body) {
         return requireSuccess(execute("POST", route, body, JSON)).status() == HttpStatus.SC_CREATED;
@@ -126,12 +134,16 @@ public final class RestClient {
     }
 
     private Response execute(String method, Route route, Json body, String accept) {
+        return execute(method, route, body, Map.of("Accept", accept));
+    }
+
+    private Response execute(String method, Route route, Json body, Map<String, String> headers) {
         boolean isRead = method.equals("GET");
         if (!isRead) {
             stop.setOutcomeIfStopped("the node may have applied the change");
         }
         for (int retries = 0; ; retries++) {
-            Response response = http.send(method, route, body == null ? "" : body.toString(), accept);
+            Response response = http.send(method, route, body == null ? "" : body.toString(), headers);
             boolean isBusy = (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || lacksStore(response);
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return response;

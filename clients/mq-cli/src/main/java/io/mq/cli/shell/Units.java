@@ -1,6 +1,7 @@
 package io.mq.cli.shell;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -100,5 +101,33 @@ public final class Units {
                             .formatted(text, relativeForm),
                     e);
         }
+    }
+
+    /** Parses a rate such as 100, 100/s, 30/m or 500/h into a number per second. Returns 0 for "none". */
+    public static double parseRate(String text) {
+        if (text.equals("none")) {
+            return 0;
+        }
+        if (!text.matches("\\d{1,10}(\\.\\d{1,9})?(/[smh])?")) {
+            throw new IllegalArgumentException(
+                    "'%s' is not a rate such as 100/s, 30/m or 500/h, or none".formatted(text));
+        }
+        String[] parts = text.split("/");
+        return Double.parseDouble(parts[0]) / secondsIn(parts.length == 1 ? "s" : parts[1]);
+    }
+
+    /** Formats a rate in the shortest unit that gives a whole number, or else per second. */
+    public static String rate(double perSecond) {
+        for (String unit : List.of("s", "m", "h")) {
+            BigDecimal count = new BigDecimal(perSecond * secondsIn(unit), new MathContext(12)).stripTrailingZeros();
+            if (count.scale() <= 0) {
+                return count.toPlainString() + "/" + unit;
+            }
+        }
+        return perSecond + "/s";
+    }
+
+    private static long secondsIn(String unit) {
+        return parseDuration("1" + unit).toSeconds();
     }
 }

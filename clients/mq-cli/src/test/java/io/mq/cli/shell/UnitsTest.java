@@ -34,4 +34,10 @@ class UnitsTest {
     void parseTimeAppliesZoneOffset() {
         assertThat(Units.parseTime("2026-01-31 13:00+01:00")).isEqualTo("2026-01-31T12:00:00Z");
     }
+
+    @ParameterizedTest
+    @CsvSource({"100, 100/s", "100/s, 100/s", "30/m, 30/m", "500/h, 500/h", "0.001, 0.001/s", "none, 0/s"})
+    void rateIsShownInItsNaturalUnit(String typed, String shown) {
+        assertThat(Units.rate(Units.parseRate(typed))).isEqualTo(shown);
+    }
 }
