@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -489,11 +488,6 @@ public final class Backlog {
     /** Returns the offset before which all messages are done or dead. */
     public synchronized long firstUnsettled() {
         return Math.min(next, oldest().map(Item::offset).orElse(next));
-    }
-
-    /** Visits the messages that were admitted early and are neither parked nor dead. */
-    public synchronized void forEachEarly(LongConsumer visitor) {
-        slots.from(next).filter(slot -> !slot.status.isParkedOrDead()).forEach(slot -> visitor.accept(slot.offset));
     }
 
     /** Returns the oldest message in the backlog that is neither done nor dead. */

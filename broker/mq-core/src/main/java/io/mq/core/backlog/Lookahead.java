@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -83,6 +84,16 @@ public final class Lookahead {
                 .toList());
     }
 
+    /**
+     * Visits the messages that {@link #entries} omits because they were admitted early, even if the queue has read up to
+     * them since this view was made. It may also visit other messages.
+     */
+    public void forEachEarly(LongConsumer visitor) {
+        synchronized (backlog) {
+            slots.from(next).filter(slot -> !slot.status.isParkedOrDead()).forEach(slot -> visitor.accept(slot.offset));
+        }
+    }
+
     private Entry entryOf(Slot slot) {
         return new Entry(
                 slot.offset,
@@ -121,7 +132,10 @@ public final class Lookahead {
     /** Runs a task that chooses messages, under the backlog's lock. The task must not read the disk. */
     public void choose(Consumer<MessageChooser> task) {
         synchronized (backlog) {
-            task.accept(new MessageChooser(backlog, slots, order, arrivals.tailMap(backlog.next())));
+            Map<Long, Slot> unread = arrivals.tailMap(backlog.next());
+            // A priority search may have admitted some of them meanwhile.
+            unread.keySet().removeIf(backlog::hasRead);
+            task.accept(new MessageChooser(backlog, slots, order, unread));
         }
     }
 }

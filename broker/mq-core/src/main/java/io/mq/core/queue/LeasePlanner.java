@@ -305,7 +305,7 @@ final class LeasePlanner {
             Selection selection = member.request.selection();
             SelectionIndex index = indexes.get(selection);
             // Further messages may have returned before the chooser took the lock.
-            index.invalidateReturned();
+            index.invalidateReturned(scan);
             boolean isBehind = index.isBehind(scan);
             int partition = queue.partition().partition();
             // This round's command returns the due messages to the queue. Later messages must not overtake them.

@@ -120,9 +120,9 @@ final class SelectionIndex {
         if (!current.equals(basis)) {
             basis = current;
             returned = scan.lookahead.returned(selection.selector().usesAttempt());
-            startOver();
+            startOver(scan);
         }
-        invalidateReturned();
+        invalidateReturned(scan);
         try {
             if (tryRetest(scan) && isBehind(scan) && scan.hasBudget()) {
                 examineSlice(scan);
@@ -135,19 +135,19 @@ final class SelectionIndex {
         }
     }
 
-    private void startOver() {
+    private void startOver(SelectionScan scan) {
         matches.clear();
         retests.clear();
         returnedPosition = returned.end();
         cursor = 0;
-        basis.backlog.forEachEarly(offset -> retests.add(0, offset));
+        scan.lookahead.forEachEarly(offset -> retests.add(0, offset));
     }
 
     /** Discards the test results of the messages that have returned to the queue. Does not read the disk. */
-    void invalidateReturned() {
+    void invalidateReturned(SelectionScan scan) {
         Optional<long[]> offsets = returned.from(returnedPosition);
         if (offsets.isEmpty()) {
-            startOver();
+            startOver(scan);
             return;
         }
         for (long offset : offsets.get()) {

@@ -6,10 +6,14 @@ import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.command.queue.LeaseCommand.Choice;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -71,5 +75,43 @@ class EarlyAdmissionTest {
         assertThat(backlog.count(Status.READY)).isEqualTo(2);
         assertThat(backlog.next()).isEqualTo(101);
         assertThat(backlog.summary(0, RetryPolicy.DEFAULTS).early().open()).isZero();
+    }
+
+    @Test
+    void viewListsAnEarlyMessageThatTheQueuePassesDuringPlanning() {
+        admitEarly(List.of(), 11, 50);
+        Admission admission = new Admission(
+                10,
+                13,
+                LongStream.range(10, 13)
+                        .mapToObj(offset -> new Arrival(offset, 0, 1, 0, 0))
+                        .toList());
+        Lookahead view = backlog.lookahead(admission);
+
+        backlog.lease(new LeaseCommand(QUEUE, 0, RetryPolicy.DEFAULTS, admission, List.of()));
+
+        List<Long> listed = new ArrayList<>();
+        view.forEachEarly(listed::add);
+        view.entries(0, digest -> true, 100).forEach(entry -> listed.add(entry.offset()));
+        assertThat(listed).containsOnly(10L, 11L, 12L, 50L);
+    }
+
+    @Test
+    void messageThatIsAdmittedDuringPlanningIsChosenOnce() {
+        List<Arrival> keyed = List.of(new Arrival(11, 7, 1, 0, 0));
+        Lookahead view = backlog.lookahead(new Admission(10, 12, keyed));
+        RankedOffsets matches = new RankedOffsets();
+        matches.add(0, 11);
+        LeaseDemand demand = new LeaseDemand(new Lease(1, 1, "w", 1000), 5, 1000, 0, true, true);
+        var anyKey = new MessageChooser.KeyAffinity(key -> true, key -> false, 1);
+        var anyRank = new MessageChooser.RankLimits(9, 9);
+
+        backlog.admitEarly(new AdmitEarlyCommand(QUEUE, 0, 10, List.of(), keyed));
+
+        List<Choice> chosen = new ArrayList<>();
+        view.choose(
+                chooser -> chosen.addAll(chooser.choose(demand, RetryPolicy.DEFAULTS, matches, anyKey, true, anyRank)
+                        .choices()));
+        assertThat(chosen).extracting(Choice::offset).containsExactly(11L);
     }
 }
