@@ -13,6 +13,8 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SignInGuard;
 import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -29,6 +31,7 @@ import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.EmptyJournal;
 import io.mq.core.message.Claim;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
@@ -1155,5 +1158,51 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).contains("1 copied from the journal");
         assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text");
+    }
+
+    private Published publishOnce(String id, String payload) {
+        return node.broker()
+                .publisher()
+                .publish(new PublishRequest(
+                        "orders",
+                        OptionalInt.empty(),
+                        record(payload),
+                        false,
+                        Optional.empty(),
+                        Due.NOW,
+                        DeduplicationId.parse("id", id)))
+                .join();
+    }
+
+    @Test
+    void onlyTheDeduplicationIdOfALostMessageIsForgotten() throws IOException {
+        start();
+        publishOnce("lost", "m0-text");
+        publishOnce("stored", "m1-text");
+        restart();
+        publishOnce("journaled", "m2-text");
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m0-text");
+
+        recover();
+
+        Stream.of("lost", "stored", "journaled").forEach(id -> publishOnce(id, id + " again"));
+        assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "lost again");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Survival.class)
+    void journalWithoutItsCheckpointYieldsDeduplicationIds(Survival survival) throws IOException {
+        start();
+        publish("m0-text");
+        restart();
+        publishOnce("a", "m1-text");
+        crash(survival);
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertThat(publishOnce("a", "again").offset()).isOne();
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text");
     }
 }

@@ -53,6 +53,11 @@ final class IdPage {
         return expiresAt;
     }
 
+    /** A page closes when its first id expires, because a trickle of new ids would otherwise keep it in memory. */
+    boolean isClosed(long now) {
+        return size == ENTRIES_MAX || get(0).expiresAt() <= now;
+    }
+
     long hashAt(int index) {
         return entries.getLong(index * ENTRY_BYTES + 8);
     }

@@ -182,4 +182,16 @@ class DeduplicationTest {
         await().until(() -> fixture.broker().publisher().deduplicator().countOf(topic().topic()) == 0);
         assertThat(publish("t", "new").isDuplicate()).isFalse();
     }
+
+    @Test
+    void trickleOfNewIdsDoesNotKeepExpiredOnesInMemory() {
+        for (int i = 0; i < 50; i++) {
+            publish("t", "id" + i);
+            fixture.passTime(Duration.ofMinutes(1));
+        }
+
+        await().untilAsserted(() -> assertThat(
+                        fixture.broker().publisher().deduplicator().countOf(topic().topic()))
+                .isBetween(4L, 10L));
+    }
 }
