@@ -22,15 +22,6 @@ import java.util.Optional;
 final class PrioritySearch {
     private static final Logger LOG = System.getLogger(PrioritySearch.class.getName());
 
-    /** How long less urgent messages wait for a search. Below {@link Poll#EXTRA_WAIT_MAX}, so that no poll ends empty. */
-    private static final long WAIT_NANOS_MAX = Duration.ofMillis(1500).toNanos();
-
-    /** The waiting time is restored at a tenth of real time, so that repeated searches cannot stall a queue. */
-    private static final int WAIT_RESTORE_DIVISOR = 10;
-
-    /** Each admitted message restores this much, because a search that finds many keeps the workers busy. */
-    private static final long WAIT_NANOS_PER_MESSAGE = Duration.ofMillis(1).toNanos();
-
     /** Bounds the cost of examining passed-over messages again, in records per message that the queue reads. */
     private static final int RESCANS_PER_MESSAGE = 16;
 
@@ -38,6 +29,7 @@ final class PrioritySearch {
 
     private final QueueContext context;
     private final Backlog backlog;
+    private final SearchWait wait;
 
     /** For each priority, the offset before which no message of that or a higher priority can be admitted. */
     private final long[] cursors = new long[Priority.MAX + 1];
@@ -52,8 +44,6 @@ final class PrioritySearch {
 
     private boolean isRunning;
     private boolean isDownloading;
-    private long waitLeftNanos = WAIT_NANOS_MAX;
-    private long accountedNanos;
     private long backoffEndNanos;
 
     /** The search ends at this priority. */
@@ -72,14 +62,14 @@ final class PrioritySearch {
         static final Unread NONE = new Unread(Priority.NONE, Priority.NONE);
     }
 
-    PrioritySearch(QueueContext context, Backlog backlog) {
+    PrioritySearch(QueueContext context, Backlog backlog, SearchWait wait) {
         this.context = context;
         this.backlog = backlog;
-        this.accountedNanos = context.nanoTime();
-        this.backoffEndNanos = accountedNanos;
+        this.wait = wait;
+        this.backoffEndNanos = context.nanoTime();
     }
 
-    /** Returns whether the queue has read its whole log, or no longer exists. */
+    /** Returns whether the queue has read its whole log, or its backlog is not the stored one. */
     boolean isObsolete() {
         QueueId queue = backlog.id();
         return context.intake().unread(queue, backlog.next()) == 0
@@ -93,24 +83,16 @@ final class PrioritySearch {
 
     /** @param hasRoom whether the queue may admit messages early now */
     synchronized Unread unread(Topic topic, long from, boolean hasRoom) {
-        accountWait();
         if (!isRunning) {
             rewindIfOutdated();
         }
         int priority = highestFrom(topic, from);
-        boolean mayWait = hasRoom && waitLeftNanos > 0 && !isDownloading && !isBackingOff();
+        boolean mayWait = hasRoom && wait.isAllowed() && !isDownloading && !isBackingOff();
         return new Unread(priority, mayWait ? priority : Priority.NONE);
     }
 
     private boolean isBackingOff() {
         return context.nanoTime() - backoffEndNanos < 0;
-    }
-
-    private void accountWait() {
-        long elapsed = context.nanoTime() - accountedNanos;
-        accountedNanos += elapsed;
-        waitLeftNanos = Math.max(
-                0, Math.min(WAIT_NANOS_MAX, waitLeftNanos + (isRunning ? -elapsed : elapsed / WAIT_RESTORE_DIVISOR)));
     }
 
     private void rewindIfOutdated() {
@@ -148,7 +130,6 @@ final class PrioritySearch {
         floor = above;
         onProgress = progress;
         if (!isRunning && !isBackingOff()) {
-            accountWait();
             rewindIfOutdated();
             scanNext(topic);
         }
@@ -158,7 +139,7 @@ final class PrioritySearch {
         BacklogSummary summary = backlog.summary(
                 context.now(), context.state().settings(backlog.id().group()).retries());
         int priority = highestFrom(topic, summary.next());
-        if (priority <= floor) {
+        if (priority <= floor || isObsolete()) {
             return;
         }
         StateMemory.Claim claim = context.memory().claim();
@@ -167,8 +148,9 @@ final class PrioritySearch {
             backoffEndNanos = context.nanoTime() + BACKOFF_NANOS;
             return;
         }
-        isRunning = true;
         UrgentScan scan = new UrgentScan(context, topic, backlog, summary, priority, cursors, count);
+        isRunning = true;
+        wait.searchStarted();
         var unused = scan.run(this::setDownloading)
                 .whenCompleteAsync(
                         (admitted, failure) -> {
@@ -183,14 +165,13 @@ final class PrioritySearch {
     }
 
     private synchronized void finished(Topic topic, UrgentScan scan, Integer admitted, Throwable failure) {
-        accountWait();
+        wait.searchEnded(failure == null ? admitted : 0);
         isRunning = false;
         if (failure != null) {
             LOG.log(Level.DEBUG, "A search for urgent messages failed, and will be repeated", failure);
             backoffEndNanos = context.nanoTime() + BACKOFF_NANOS;
         } else {
             record(scan);
-            waitLeftNanos += admitted * WAIT_NANOS_PER_MESSAGE;
             if (admitted == 0) {
                 scanNext(topic);
             }

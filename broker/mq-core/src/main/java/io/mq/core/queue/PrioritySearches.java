@@ -5,13 +5,21 @@ import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.message.Topic;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** The priority searches of a node. They outlive dispatchers, which may last for only one receive call. Thread-safe. */
 final class PrioritySearches {
-    private static final int SEARCH_HEAP_BYTES = 400;
+    private static final int SEARCH_HEAP_BYTES = 500;
 
     private final QueueContext context;
     private final Map<Backlog, PrioritySearch> byBacklog = new ConcurrentHashMap<>();
+    private final Map<GroupTopic, SearchWait> waits = new ConcurrentHashMap<>();
+
+    private record GroupTopic(String group, int topicId) {
+        static GroupTopic of(Backlog backlog) {
+            return new GroupTopic(backlog.id().group(), backlog.id().partition().topicId());
+        }
+    }
 
     PrioritySearches(QueueContext context) {
         this.context = context;
@@ -23,15 +31,20 @@ final class PrioritySearches {
             return PrioritySearch.Unread.NONE;
         }
         PrioritySearch search = byBacklog.get(backlog);
-        return (search == null ? new PrioritySearch(context, backlog) : search)
+        return (search == null ? newSearch(backlog) : search)
                 .unread(topic, from, context.intake().earlyCapacity(summary) > 0);
     }
 
     PrioritySearch of(Backlog backlog) {
         return byBacklog.computeIfAbsent(backlog, first -> {
             context.memory().chargeSelections(SEARCH_HEAP_BYTES);
-            return new PrioritySearch(context, backlog);
+            return newSearch(backlog);
         });
+    }
+
+    private PrioritySearch newSearch(Backlog backlog) {
+        SearchWait wait = waits.computeIfAbsent(GroupTopic.of(backlog), first -> new SearchWait(context::nanoTime));
+        return new PrioritySearch(context, backlog, wait);
     }
 
     /** Must be called periodically, by one thread at a time. */
@@ -41,5 +54,6 @@ final class PrioritySearches {
                 context.memory().chargeSelections(-SEARCH_HEAP_BYTES);
             }
         });
+        waits.keySet().retainAll(byBacklog.keySet().stream().map(GroupTopic::of).collect(Collectors.toSet()));
     }
 }
