@@ -100,9 +100,9 @@ final class Throttle {
 
     /** Ends the wait of a dispatcher that needs no permits now. */
     synchronized void leave(Dispatcher dispatcher) {
-        if (waiting.remove(dispatcher)) {
-            wakeFirst();
-        }
+        waiting.remove(dispatcher);
+        // A settlement wakes only the dispatcher of its own topic, but frees a permit for any of them.
+        wakeFirst();
     }
 
     /** Returns whether a limit allows no further lease, or has held a message back within the last second. */
