@@ -144,19 +144,12 @@ final class UrgentScan {
         onDownload.accept(false);
         SegmentLog log = context.state().requireLog(topic, partition);
         CompletableFuture<?> ready = CompletableFuture.completedFuture(null);
-        try {
-            if (isCollecting) {
-                collect(log);
-            } else {
-                checkKeys(log);
-            }
-        } catch (SegmentNotCachedException miss) {
-            if (candidates.isEmpty()) {
-                onDownload.accept(true);
-                ready = DownloadWaits.untilNextAttempt(miss);
-            } else {
-                endCollection();
-            }
+        if (isCollecting) {
+            Optional<SegmentNotCachedException> miss = collect(log);
+            onDownload.accept(miss.isPresent());
+            ready = miss.isPresent() ? DownloadWaits.untilNextAttempt(miss.get()) : ready;
+        } else {
+            checkKeys(log);
         }
         if (isCollecting || (!byKey.isEmpty() && position < candidates.lastKey())) {
             schedule(ready, onDownload);
@@ -171,11 +164,17 @@ final class UrgentScan {
         return reader.read(position, READ_BYTES, LargeBatches.SPLIT);
     }
 
-    private void collect(SegmentLog log) {
+    /** Returns the download to wait for. Candidates that were already found do not wait for one. */
+    private Optional<SegmentNotCachedException> collect(SegmentLog log) {
         advanceTo(Math.min(end, ranges.firstAtLeast(priority, Math.max(position, log.start()))), priority - 1);
         if (position < end) {
             ReadResult<LogSlice> read = read(log);
-            if (read.isDamaged()) {
+            if (read.isDownloading() && candidates.isEmpty()) {
+                return read.findDownload();
+            }
+            if (read.isDownloading()) {
+                endCollection();
+            } else if (read.isDamaged()) {
                 // The queue parks these messages when it reads up to them.
                 advanceTo(Math.max(position + 1, log.damage().skip(position)), Priority.NONE);
             } else {
@@ -185,6 +184,7 @@ final class UrgentScan {
         if (position >= end || candidates.size() == countMax || (reads >= READS_MAX && byKey.isEmpty())) {
             endCollection();
         }
+        return Optional.empty();
     }
 
     private void collect(RecordBatch batch) {
