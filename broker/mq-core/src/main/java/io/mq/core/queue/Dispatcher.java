@@ -2,9 +2,6 @@ package io.mq.core.queue;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
-import io.mq.core.backlog.Status;
-import io.mq.core.command.queue.LeaseCommand;
-import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
@@ -20,11 +17,9 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.LeasePlanner.Proposal;
 import io.mq.core.queue.Member.MemberCredit;
-import io.mq.core.read.ReadResult;
 import io.mq.core.storage.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -35,7 +30,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -43,7 +37,8 @@ import java.util.stream.Collectors;
  * Distributes the messages of one topic among the members of a queue group that are waiting on this node. The
  * dispatcher only proposes lease commands, and the state machine decides who gets which message, so several nodes can
  * safely dispatch at once. Each partition has at most one lease command in flight, and that command can serve several
- * members. While any member has a {@link Selection}, a {@link LeasePlanner} builds the commands.
+ * members. While any member has a {@link Selection}, a {@link LeasePlanner} builds the commands, and otherwise a
+ * {@link PlainLeasePlanner}.
  *
  * <p>Thread-safe: all work is serialized through {@link SerialQueueExecutor}.
  */
@@ -53,13 +48,6 @@ final class Dispatcher {
 
     /** How long a lease command in flight may keep the less urgent messages of other partitions waiting. */
     private static final long URGENT_WAIT_NANOS = Duration.ofMillis(500).toNanos();
-
-    /**
-     * Above this number of blocked messages in a partition, the dispatcher spreads the ready messages evenly over the
-     * members instead of filling batches. In such a partition, only a few messages become ready at a time, and full
-     * batches would leave most members idle.
-     */
-    private static final int BLOCKED_FEW = 100;
 
     private final QueueContext context;
     private final Throttles throttles;
@@ -84,6 +72,7 @@ final class Dispatcher {
 
     /** The dispatcher's state for one partition. */
     private static final class Source {
+        final PlainLeasePlanner plainPlanner;
         boolean isBusy;
         long busySinceNanos;
         OptionalLong failedAt = OptionalLong.empty();
@@ -91,25 +80,13 @@ final class Dispatcher {
         /** Set by a cache miss, and null again once the partition has leased messages or has none to offer. */
         AwaitedDownload download;
 
-        /**
-         * When the dispatcher first found that every member holds too many messages to receive the partition's next
-         * message; empty if that is not the case. This happens with a suspected poison message, which may go only to a
-         * lightly loaded member.
-         */
-        OptionalLong noEligibleMemberSince = OptionalLong.empty();
-    }
-
-    /**
-     * The messages that one partition has available for leasing.
-     *
-     * @param unread the number of additional messages that the queue may read ahead from the log
-     * @param fairShare the partition's ready and unread messages divided by the number of members; at least 1
-     */
-    private record Offer(QueueId queue, Source source, BacklogSummary backlogSummary, int unread, int fairShare) {
-        int messages() {
-            return Math.min(backlogSummary.ready() + unread, backlogSummary.allowance());
+        Source(PlainLeasePlanner plainPlanner) {
+            this.plainPlanner = plainPlanner;
         }
     }
+
+    /** A partition that has work, and may read {@code unread} more messages from its log. */
+    private record Offer(QueueId queue, Source source, BacklogSummary backlogSummary, int unread) {}
 
     Dispatcher(
             QueueContext context,
@@ -274,7 +251,7 @@ final class Dispatcher {
             if (selective > 0) {
                 leaseSelected(offer, withCredit, settings.retries(), permits, ranking);
             } else {
-                leaseOldest(offer, choose(offer, withCredit, settings, permits.left()), settings.retries(), permits);
+                leaseOldest(offer, withCredit, settings, permits);
             }
             withCredit.removeIf(credit -> credit.member().hasLeaseInFlight);
         }
@@ -293,7 +270,6 @@ final class Dispatcher {
                                 .isEmpty())) {
             for (Offer offer : offers) {
                 backlog(offer.queue)
-                        .filter(backlog -> !isSearching)
                         .ifPresent(backlog -> ranking.add(
                                 offer.queue,
                                 planner(offer.queue)
@@ -317,78 +293,26 @@ final class Dispatcher {
             int partition = (firstPartition + i) % topic.partitions();
             context.state().backlog(group, topic, partition).ifPresent(backlog -> {
                 BacklogSummary summary = backlog.summary(now, retries);
-                Source source = sources.computeIfAbsent(partition, first -> new Source());
+                Source source = sources.computeIfAbsent(
+                        partition, first -> new Source(new PlainLeasePlanner(context, backlog.id(), members)));
                 if (source.download != null && source.download.blocks(summary)) {
                     return;
                 }
-                Offer offer = new Offer(
-                        backlog.id(),
-                        source,
-                        summary,
-                        context.intake().capacity(backlog.id(), summary),
-                        fairShare(backlog.id(), summary));
                 boolean isBackingOff =
                         source.failedAt.isPresent() && context.nanoTime() - source.failedAt.getAsLong() < BACKOFF_NANOS;
-                boolean hasMessages = offer.messages() > 0
+                int unread = context.intake().capacity(backlog.id(), summary);
+                boolean hasMessages = Math.min(summary.ready() + unread, summary.allowance()) > 0
                         || (selective > 0 && summary.blocked() > 0 && summary.leased() > 0 && summary.allowance() > 0);
                 if (!hasMessages) {
                     source.download = null;
                 }
                 if (!isBackingOff && context.memory().mayLease(summary) && (hasMessages || summary.isDue())) {
-                    offers.add(offer);
+                    offers.add(new Offer(backlog.id(), source, summary, unread));
                 }
             });
         }
         offers.sort(Comparator.comparingInt(offer -> offer.backlogSummary.heldMax()));
         return offers;
-    }
-
-    private int fairShare(QueueId queue, BacklogSummary summary) {
-        if (summary.blocked() > BLOCKED_FEW) {
-            return 1;
-        }
-        long each = (summary.ready() + context.intake().unread(queue, summary.next())) / Math.max(1, members.size());
-        return (int) Math.max(1, Math.min(each, QueueContext.MESSAGES_MAX));
-    }
-
-    /**
-     * Chooses the members that the partition's next lease command serves. If
-     * there are enough messages for all members, the command gives full batches to a few members, and later commands
-     * serve the rest. This is cheaper than a small batch for every member, because each batch has the overhead of
-     * dozens of messages.
-     */
-    private List<MemberCredit> choose(Offer offer, List<MemberCredit> withCredit, GroupSettings settings, int permits) {
-        List<MemberCredit> fitting = new ArrayList<>();
-        int left = offer.messages();
-        int permitsLeft = permits;
-        for (MemberCredit credit : withCredit) {
-            if (credit.held() < offer.backlogSummary.heldMax()) {
-                MemberCredit permitted = credit.atMost(permitsLeft);
-                fitting.add(permitted);
-                permitsLeft -= permitted.messages();
-                left -= Math.min(credit.messages(), offer.fairShare);
-                if (left <= 0 || permitsLeft == 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
-                    break;
-                }
-            }
-        }
-        if (!fitting.isEmpty()) {
-
-            return fitting;
-        }
-        // The next message is a suspected poison message, and every member holds too many messages to receive it. Stop
-        // leasing to the least loaded member until it has settled enough of its messages. After one lease duration,
-        // give it the suspect anyway: the messages that it has held for so long evidently do not crash it.
-        MemberCredit leastLoaded = Collections.min(withCredit, Comparator.comparingInt(MemberCredit::held));
-        withCredit.remove(leastLoaded);
-        long since = offer.source.noEligibleMemberSince.orElse(context.nanoTime());
-        offer.source.noEligibleMemberSince = OptionalLong.of(since);
-        boolean isOverdue = context.nanoTime() - since
-                > Math.min(
-                        settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
-        return isOverdue && leastLoaded.isNewBatch()
-                ? List.of(leastLoaded.holdingNothing().atMost(permits))
-                : List.of();
     }
 
     private LeasePlanner planner(QueueId queue) {
@@ -417,19 +341,12 @@ final class Dispatcher {
         wake();
     }
 
-    private void leaseOldest(Offer offer, List<MemberCredit> chosen, RetryPolicy retries, Permits permits) {
-        if (chosen.isEmpty()) {
-            return;
-        }
-        List<LeaseDemand> demands = new ArrayList<>();
-        int shareMax = Math.max(offer.fairShare, offer.messages() / chosen.size());
-        for (MemberCredit credit : chosen) {
-            // Let the last member take all remaining messages, up to its credit. The exact number of ready messages is
-            // not known until the command is applied.
-            boolean takesAll = demands.size() == chosen.size() - 1;
-            demands.add(credit.demand(takesAll ? credit.messages() : Math.min(credit.messages(), shareMax)));
-        }
-        track(offer, new Proposal(chosen, demands, submit(offer, demands, retries)), chosen, permits);
+    private void leaseOldest(Offer offer, List<MemberCredit> withCredit, GroupSettings settings, Permits permits) {
+        boolean hasMissed = offer.source.download != null;
+        offer.source
+                .plainPlanner
+                .propose(topic, offer.backlogSummary, offer.unread, withCredit, settings, permits.left(), hasMissed)
+                .ifPresent(proposal -> track(offer, proposal, proposal.chosen(), permits));
     }
 
     /** @param affected the members to notify if the command fails */
@@ -442,7 +359,7 @@ final class Dispatcher {
         }
         offer.source.isBusy = true;
         offer.source.busySinceNanos = context.nanoTime();
-        offer.source.noEligibleMemberSince = OptionalLong.empty();
+        offer.source.plainPlanner.endIsolationWait();
         firstPartition = offer.queue.partition().partition() + 1;
         Consumer<List<List<Granted>>> returnPermits = permits.spendOn(demands);
         var unused = proposal.result()
@@ -482,49 +399,6 @@ final class Dispatcher {
     private void moveToBack(Member member) {
         members.remove(member);
         members.add(member);
-    }
-
-    private CompletableFuture<List<List<Granted>>> submit(Offer offer, List<LeaseDemand> demands, RetryPolicy retries) {
-        try {
-            Optional<SegmentNotCachedException> miss = findDownloadOfFirstReady(offer);
-            if (miss.isPresent()) {
-                return CompletableFuture.failedFuture(miss.get());
-            }
-            int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - offer.backlogSummary.ready();
-            int readAhead = context.memory().mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED;
-            int wanted = Math.min(offer.unread, Math.max(missing, readAhead));
-            Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission -> context.submit(
-                    topic, offer.queue, new LeaseCommand(offer.queue, context.now(), retries, admission, demands));
-            boolean hasOtherWork = offer.backlogSummary.ready() > 0 || offer.backlogSummary.isDue();
-            if (missing <= 0 || wanted <= 0) {
-                return submit.apply(Admission.NONE);
-            }
-            ReadResult<CompletableFuture<List<List<Granted>>>> admitted =
-                    context.intake().admit(topic, offer.queue, offer.backlogSummary, wanted, hasOtherWork, submit);
-            return admitted instanceof ReadResult.Downloading<?> downloading
-                    ? CompletableFuture.failedFuture(downloading.miss())
-                    : admitted.orThrow();
-        } catch (BrokerException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /**
-     * Returns the download that the first ready message needs, if it needs one. Finding that message can
-     * scan the backlog, so a partition without tiered segments is checked only after a cache miss. For a redriven
-     * message stored in a tiered dead-letter topic, the first miss therefore occurs in {@link #deliver}.
-     */
-    private Optional<SegmentNotCachedException> findDownloadOfFirstReady(Offer offer) {
-        boolean isTiered = context.state()
-                .log(offer.queue.partition())
-                .filter(log -> log.tier().bytes() > 0)
-                .isPresent();
-        if (!isTiered && offer.source.download == null) {
-            return Optional.empty();
-        }
-        return backlog(offer.queue)
-                .flatMap(backlog -> backlog.list(Status.READY, 0, 1).stream().findFirst())
-                .flatMap(first -> context.records().findDownload(first.content()));
     }
 
     private Optional<Backlog> backlog(QueueId queue) {
