@@ -265,7 +265,6 @@ paths:
         rest: those below, and `header.<name>` for each header, which this document cannot declare.
       parameters:
         - $ref: '#/components/parameters/topic'
-        - $ref: '#/components/parameters/idempotencyKey'
         - name: key
           in: query
           description: For a non-JSON body; messages with equal keys go to the same partition
@@ -294,6 +293,7 @@ paths:
           in: query
           description: "For a non-JSON body; how long the message remains deliverable"
           schema: { type: string }
+        - $ref: '#/components/parameters/idempotencyKey'
       requestBody:
         required: true
         content:
@@ -328,7 +328,6 @@ paths:
         partitions succeed, the status is 504, and `metadata.refused` and `metadata.unknown` list the other messages.
       parameters:
         - $ref: '#/components/parameters/topic'
-        - $ref: '#/components/parameters/idempotencyKey'
         - name: encoding
           in: query
           description: For the lines that state no encoding; by default base64, which the response reports as assumedEncoding
@@ -345,6 +344,7 @@ paths:
           in: query
           description: Append the messages to the topic at this time
           schema: { type: string, format: date-time }
+        - $ref: '#/components/parameters/idempotencyKey'
       requestBody:
         required: true
         content:

@@ -2,6 +2,7 @@ package io.mq.grpc;
 
 import static io.mq.grpc.FailedCallAssert.assertThatCall;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.Zstd;
 import com.google.protobuf.ByteString;
@@ -175,5 +176,26 @@ class PublishBatchTest {
                 .hasReason(Reason.INVALID_BATCH);
         assertThat(publish(ProducedBatches.of("x".repeat(1 << 20))).getBaseOffset())
                 .isZero();
+    }
+
+    @Test
+    void batchWithARepeatedIdIsStoredOnce() {
+        PublishBatchRequest request = PublishBatchRequest.newBuilder()
+                .setTopic("t")
+                .setDeduplicationId("café")
+                .setBatch(ProducedBatches.of("a", "b"))
+                .build();
+        PublishBatchResponse first = server.queue().publishBatch(request);
+
+        assertThat(first.getDuplicate()).isFalse();
+        assertThat(server.queue().publishBatch(request))
+                .returns(true, PublishBatchResponse::getDuplicate)
+                .returns(first.getPartition(), PublishBatchResponse::getPartition)
+                .returns(0L, PublishBatchResponse::getBaseOffset);
+        assertThatThrownBy(() -> server.queue()
+                        .publishBatch(request.toBuilder()
+                                .setDeduplicationId("x".repeat(257))
+                                .build()))
+                .hasMessageContaining("deduplication_id must have at most 256");
     }
 }

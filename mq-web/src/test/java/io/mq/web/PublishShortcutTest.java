@@ -64,6 +64,9 @@ class PublishShortcutTest {
         assertSame(201, MESSAGES, "{'payload': '', 'delay': '1h'}", JSON);
         assertSame(201, MESSAGES, "{'payload': '', 'deadLetter': true}", JSON);
         assertSame(400, MESSAGES, "{'päyload': ''}", JSON);
+        http.send("POST", MESSAGES, new byte[1], "Idempotency-Key: a");
+        assertSame(201, MESSAGES, "", "Idempotency-Key: a");
+        assertSame(400, MESSAGES, "", "Idempotency-Key:");
         assertSame(400, MESSAGES, "", JSON);
         assertSame(404, "/api/v1/topics/missing/messages", "{'payload': ''}", JSON);
         assertSame(413, MESSAGES, "x".repeat(100_001), "Accept: */*");

@@ -345,10 +345,8 @@ public final class GroupJson {
             Integer brakePercent,
 
             @Schema(
-                    minimum = "0",
-                    maximum = "1000000",
                     description =
-                            "The most deliveries per second over all consumers, from 0.001; initially 0, for no limit")
+                            "The most deliveries per second over all consumers, 0.001 to 1000000; initially 0, for no limit")
             Double rateLimit,
 
             @Schema(

@@ -47,4 +47,9 @@ class RestOperationsTest {
         assertThat(RestOperations.of("topics/t/groups")).isEqualTo(Operation.MESSAGES);
         assertThat(RestOperations.of("groups/g/unknown")).isEqualTo(new Operation.Group("g"));
     }
+
+    @Test
+    void receiveIsRoutedByItsGroup() {
+        assertThat(RestOperations.of("topics/t/groups/g/receive")).isEqualTo(new Operation.Receive("g"));
+    }
 }

@@ -205,6 +205,8 @@ class OpenApiIT {
         String g = "/api/v1/groups/g";
         call(200, "PUT", g + "/offsets", JSON, "{\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"m\"}");
         call(200, "GET", g + "/offsets?topic=t");
+        call(200, "POST", g + "/pause", JSON, "{\"duration\":\"1h\"}");
+        call(204, "POST", g + "/resume");
         call(200, "POST", g + "/seek", JSON, "{\"topic\":\"t\",\"to\":\"earliest\",\"dryRun\":true}");
         call(200, "GET", "/api/v1/groups");
         call(200, "GET", g);
@@ -287,6 +289,7 @@ class OpenApiIT {
                         .key("schlüssel")
                         .payload("grüße")
                         .putHeadersItem("a", "b"),
+                null,
                 null,
                 null,
                 null,

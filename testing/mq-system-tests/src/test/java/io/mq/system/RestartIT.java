@@ -12,10 +12,14 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
+import io.mq.client.GroupSettings;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
 import io.mq.client.Published;
+import io.mq.client.QueueReceiver;
+import io.mq.client.ReceiverConfig;
+import io.mq.client.TopicSettings;
 import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.GroupPartition;
 import io.mq.proto.Message;
@@ -23,7 +27,11 @@ import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.testkit.process.ServerProcess;
+import io.mq.web.RawHttp;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +137,7 @@ class RestartIT extends TransactionRecoveryTests {
                     .join();
             CompressedBatchesIT.assertRefused(client, before);
             consumeAndCommit();
+            pauseWithBacklog();
             before.createTopic("busy", 1);
             busyProducer = client.producer(ProducerConfig.builder("busy")
                     .deliveryTimeout(DELIVERY_TIMEOUT)
@@ -212,5 +221,51 @@ class RestartIT extends TransactionRecoveryTests {
     void launcherAndApplicationAgreeOnUnusualDataDirectory() {
         assertThat(calls.publish("kept", "second").getOffset()).isEqualTo(1);
         assertThat(SharedServer.options().dataDirectory()).doesNotExist();
+    }
+
+    private void pauseWithBacklog() {
+        client.admin()
+                .createTopic("controlled", 1, TopicSettings.NONE.withDeduplicationWindow(Duration.ofHours(1)))
+                .join();
+        try (Producer producer = client.producer("controlled")) {
+            assertStoredInOrder(send(producer, 0, 3000), 0);
+            producer.send(io.mq.client.Message.of("urgent").withPriority(9).withDeduplicationId("café"))
+                    .join();
+        }
+        client.admin()
+                .alterGroup("controlled", GroupSettings.QUEUE.withConcurrencyLimit(1))
+                .join();
+        client.admin().pauseGroup("controlled").join();
+    }
+
+    @Test
+    void pauseLimitAndPrioritySurvive() {
+        assertThat(client.admin().describeGroup("controlled").join().pause()).isPresent();
+        client.admin().resumeGroup("controlled").join();
+
+        try (QueueReceiver receiver = client.receiver(ReceiverConfig.group("controlled", "controlled")
+                .priorityOrder(true)
+                .build())) {
+            assertThat(receiver.poll(DELIVERY_TIMEOUT).orElseThrow().payloadText())
+                    .isEqualTo("urgent");
+            assertThat(receiver.poll(Duration.ofMillis(200))).isEmpty();
+        }
+    }
+
+    @Test
+    void deduplicationIdSurvivesAndMatchesTheRestHeader() throws IOException {
+        RawHttp http = new RawHttp(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                URI.create(SharedServer.running().httpUrl()).getPort()));
+        // With the query, the request passes through the servlet container.
+        for (String query : List.of("", "?partition=0")) {
+            assertThat(http.send(
+                                    "POST",
+                                    "/api/v1/topics/controlled/messages" + query,
+                                    new byte[1],
+                                    "Idempotency-Key: café")
+                            .body())
+                    .contains("\"duplicate\":true", "\"offset\":3000");
+        }
     }
 }

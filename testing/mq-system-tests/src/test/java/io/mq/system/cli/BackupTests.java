@@ -125,4 +125,22 @@ abstract class BackupTests extends WithNode {
                 .contains("line 3", "partially restored topic", "' was deleted");
         assertThat(run("topic describe NAME").failed(1)).contains("there is no topic");
     }
+
+    @Test
+    void restoreKeepsWindowLimitsAndPause() {
+        run("topic create NAME --deduplication-window 1h").ok();
+        run("group create NAME --topic NAME --rate-limit 500/h --concurrency-limit 3")
+                .ok();
+        run("group pause NAME --for 1d").ok();
+        run("backup save NAME file").ok();
+        run("group delete NAME").ok();
+
+        run("backup restore file NAME-copy --groups").ok();
+
+        assertThat(json("topic describe NAME-copy").object("config").text("deduplicationWindow"))
+                .isEqualTo("1h");
+        assertThat(run("group describe NAME").ok())
+                .contains("is paused until 2", "500/h")
+                .containsPattern("concurrencyLimit +3");
+    }
 }

@@ -173,6 +173,11 @@ class ConsoleIT {
     }
 
     @Test
+    void jobControlsAreOffered() throws IOException {
+        JobControlChecks.publishLimitAndPause(browser, api);
+    }
+
+    @Test
     void scheduledMessagesAreFoundAndCancelled() throws IOException {
         ScheduleConsoleChecks.searchAndCancel(browser, api, HOSTILE, HOSTILE_SHOWN);
     }
