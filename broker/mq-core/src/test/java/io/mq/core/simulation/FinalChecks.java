@@ -154,8 +154,9 @@ record FinalChecks(
             if (waitsForTheRightStore()) {
                 return List.of();
             }
-            if (mayHaveLoss() && !group.owed().isEmpty()) {
-                workers.skipDestroyed(group);
+            // The destroyed messages of a key are parked one at a time.
+            while (mayHaveLoss() && !group.owed().isEmpty() && workers.trySkipDestroyed(group)) {
+                work(group);
             }
             return group.owed();
         });

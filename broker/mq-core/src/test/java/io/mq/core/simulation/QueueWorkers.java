@@ -160,17 +160,15 @@ final class QueueWorkers {
     }
 
     /** Applies the manual's remedy for destroyed messages, which block the later messages of their keys. */
-    void skipDestroyed(ModelGroup group) {
+    boolean trySkipDestroyed(ModelGroup group) {
         List<MessagePlace> places = new ArrayList<>();
         list(group, DeliveryState.PARKED, true).forEach(queued -> places.add(placeOf(queued)));
         group.owed().forEach(owed -> places.remove(new MessagePlace(owed.partition(), owed.offset())));
-        if (!places.isEmpty()) {
-            skip(group, places);
-        }
+        return !places.isEmpty() && skip(group, places).isOk();
     }
 
-    private void skip(ModelGroup group, List<MessagePlace> places) {
-        world.call(
+    private Reply<?> skip(ModelGroup group, List<MessagePlace> places) {
+        return world.call(
                 "skip " + places + " for " + group,
                 broker -> broker.queues().operations().skip(group.topic().name(), group.name(), places));
     }
