@@ -27,8 +27,8 @@ package io.mq.batch;
 record BatchBounds(int seconds, boolean isOnEveryRecord, boolean declaresNoTtl, int priorityMax) {
 
     /**
-     * A producer puts this value in the field to declare that no record in the batch has a time to live. The server
-     * ignores any other value from a producer.
+     * A producer puts this value in the field to declare that no record in the batch has a time to live or a priority.
+     * The server ignores any other value from a producer.
      */
     static final int NO_TTL = 'N' | 'T' << 8 | 'T' << 16 | 'L' << 24;
 

@@ -71,6 +71,9 @@ public final class BatchParser {
                 default -> in.skip(tag);
             }
         }
+        boolean isDeclared = numbers[LEADER_EPOCH] == BatchBounds.NO_TTL;
+        // Validation finds the real priorities, but is optional for compressed records.
+        boolean mayHidePriorities = !isDeclared && numbers[ATTRIBUTES] != Compression.NONE.number();
         return RecordBatch.received(
                         bytes,
                         (int) numbers[MAGIC],
@@ -81,7 +84,8 @@ public final class BatchParser {
                         (int) numbers[PRODUCER_EPOCH],
                         (int) numbers[BASE_SEQUENCE],
                         (int) numbers[RECORDS_CRC])
-                .declaringNoTtl(numbers[LEADER_EPOCH] == BatchBounds.NO_TTL);
+                .declaringNoTtl(isDeclared)
+                .declaringPriorityMax(mayHidePriorities ? Priority.MAX : Priority.DEFAULT);
     }
 
     private void setNumericField(int field, long value) {

@@ -168,8 +168,7 @@ public final class RecordBatch {
                 .putInt(PRODUCER_EPOCH_AT, producerEpoch)
                 .putInt(BASE_SEQUENCE_AT, baseSequence)
                 .putInt(RECORDS_CRC_AT, recordsCrc);
-        // Compressed records may have any priority, unless their validation finds otherwise.
-        return attributes == Compression.NONE.number() ? batch : batch.declaringPriorityMax(Priority.MAX);
+        return batch;
     }
 
     /**

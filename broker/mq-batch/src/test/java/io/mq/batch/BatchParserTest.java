@@ -101,6 +101,16 @@ class BatchParserTest {
         });
     }
 
+    @Test
+    void compressedBatchMayHaveAnyPriorityUnlessItsProducerDeclaresNone() throws IOException {
+        BatchBuilder builder = new BatchBuilder(Compression.LZ4);
+        builder.add(Records.record("plain"));
+        assertThat(parse(message(builder.build())).priorityMax()).isEqualTo(Priority.DEFAULT);
+
+        builder.add(Records.record("k", "urgent", new Record.Header(Priority.HEADER, "7")));
+        assertThat(parse(message(builder.build())).priorityMax()).isEqualTo(Priority.MAX);
+    }
+
     private static RecordBatch parse(byte[] message) throws IOException {
         return BatchParser.parse(new ProtoInput(new ByteArrayInputStream(message), message.length));
     }

@@ -55,6 +55,14 @@ final class Throttle {
         this.refilledNanos = coordinatorSinceNanos;
         this.createdNanos = context.nanoTime();
         this.limitingUntilNanos = createdNanos;
+        // A group that has had no other coordinator need not wait for its first token.
+        long sinceMillis = context.now() - TimeUnit.NANOSECONDS.toMillis(createdNanos - coordinatorSinceNanos);
+        this.tokens = context.state()
+                        .groupRecord(group)
+                        .filter(record -> record.createdAt().toEpochMilli() > sinceMillis)
+                        .isPresent()
+                ? 1
+                : 0;
     }
 
     /** Returns false once the limits are removed, or another node has been the coordinator. */

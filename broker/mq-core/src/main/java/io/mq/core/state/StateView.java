@@ -5,6 +5,7 @@ import io.mq.core.backlog.Footprint;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -203,6 +204,10 @@ public final class StateView {
 
     public GroupSettings settings(String group) {
         return records.settings(group).orElse(GroupSettings.DEFAULTS);
+    }
+
+    public Optional<GroupRecord> groupRecord(String group) {
+        return records.find(group);
     }
 
     /** Returns the settings of all configured groups. */

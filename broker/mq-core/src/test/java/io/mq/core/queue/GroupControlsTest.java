@@ -160,9 +160,11 @@ class GroupControlsTest extends QueueFixture {
     }
 
     @Test
-    void groupThatWaitsForItsRateIsNotStalled() {
-        publish(record("a"));
+    void newGroupStartsAtOnceAndIsNotStalledWhileItWaitsForItsRate() {
+        publish(record("a"), record("b"));
+        fixture.passNanoTime(Duration.ofSeconds(1));
         limit(0.001, 0);
+        assertThat(settle(receive(2), Action.ACK)).hasSize(1);
         join(TOPIC);
         assertThat(receive(1)).isEmpty();
 

@@ -267,7 +267,7 @@ public final class Groups {
         for (String topic : topics) {
             state.topic(topic).ifPresent(t -> describe(group, t, members, partitions));
         }
-        Optional<GroupRecord> record = shards.catalog().state().groups().find(group);
+        Optional<GroupRecord> record = state.groupRecord(group);
         List<QueueStatistics> statistics = queues.statistics(group);
         List<String> problems = new ArrayList<>(stuckReaders.problems(group, partitions));
         statistics.forEach(queue -> problems.addAll(queue.pauses()));

@@ -114,6 +114,16 @@ public final class TransactionPlanner {
         return draft.toPlan();
     }
 
+    private void requireRoom(Topic topic, Publish publish, Duration delay) {
+        appender.requireAvailable(Optional.empty());
+        if (!delay.isZero()) {
+            queueMemory.requireMemoryToSchedule();
+        }
+        if (publish.deduplicationId().isPresent()) {
+            appender.deduplicator().requireRoom(topic);
+        }
+    }
+
     private Map<PartitionId, RecordBatch> batchesOf(Topic topic, Publish publish) {
         int unkeyed = publish.partition()
                 .orElseGet(() -> partitioner.choose(topic, Optional.empty(), publish.deduplicationId()));
@@ -199,11 +209,7 @@ public final class TransactionPlanner {
 
         void add(int index, Publish publish, Instant now) {
             Topic topic = state.requireTopic(publish.topic());
-            appender.requireAvailable(Optional.empty());
             Duration delay = publish.due().from(now);
-            if (!delay.isZero()) {
-                queueMemory.requireMemoryToSchedule();
-            }
             if (byShard.isEmpty() && publish.partition().isEmpty()) {
                 // Only the coordinator recognizes a retry, so it must not depend on round-robin or the partition count.
                 byShard.put(topic.shardOf(0), new ShardDraft());
@@ -211,8 +217,8 @@ public final class TransactionPlanner {
             Optional<DeduplicationId> id = publish.deduplicationId();
             Optional<Place> earlier =
                     id.flatMap(present -> appender.deduplicator().find(topic, present));
-            if (id.isPresent() && earlier.isEmpty()) {
-                appender.deduplicator().requireRoom(topic);
+            if (earlier.isEmpty()) {
+                requireRoom(topic, publish, delay);
             }
             batchesOf(topic, publish).forEach((partition, batch) -> {
                 // Validation decompresses on the caller's event loop, so the size limit must bound that work too.

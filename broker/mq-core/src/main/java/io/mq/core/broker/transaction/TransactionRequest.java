@@ -29,7 +29,9 @@ public record TransactionRequest(
     private static final int ELEMENT_BYTES = 200;
 
     public TransactionRequest {
-        requireAtMost("publishes", publishes.size(), ENTRIES_MAX);
+        // A message with a deduplication id needs an entry of its own.
+        boolean hasIds = publishes.stream().anyMatch(each -> each.deduplicationId.isPresent());
+        requireAtMost("publishes", publishes.size(), hasIds ? MESSAGES_MAX : ENTRIES_MAX);
         requireAtMost("acks", acks.size(), ENTRIES_MAX);
         requireAtMost("offsets", offsets.size(), ENTRIES_MAX);
         requireAtMost(

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Record;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.config.DeliverySettings;
+import io.mq.core.config.StorageSettings;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
@@ -135,6 +137,25 @@ class DeduplicationTest {
         }
 
         assertThat(topic().messages()).isEqualTo(20);
+    }
+
+    @Test
+    void repeatsSucceedOnAFullDisk() throws IOException {
+        fixture.broker()
+                .transactions()
+                .transact("", transaction(IntStream.range(0, 2000).mapToObj(Integer::toString)))
+                .join();
+        fixture.set(StorageSettings.FREE_BYTES_MIN.key(), "1000000GiB").restart();
+
+        assertThatThrownBy(() -> publish("t", "new")).hasMessageContaining("free");
+        assertThat(publish("t", "1999").isDuplicate()).isTrue();
+        assertThat(fixture.broker()
+                        .transactions()
+                        .transact("", transaction(Stream.of("1")))
+                        .join()
+                        .stored())
+                .singleElement()
+                .matches(TransactionReceipt.Stored::isDuplicate);
     }
 
     @Test

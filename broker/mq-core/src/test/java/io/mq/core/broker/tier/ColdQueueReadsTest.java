@@ -2,6 +2,10 @@ package io.mq.core.broker.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.Priority;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.delivery.StartPosition;
@@ -30,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +98,28 @@ class ColdQueueReadsTest extends ColdTopicFixture {
                         .mapToLong(partition -> partition.end())
                         .sum())
                 .isEqualTo(MESSAGES));
+    }
+
+    @Test
+    void urgentMessageInTheStoreOvertakesTheBacklog() throws IOException {
+        selection = Selection.parse("", true, false);
+        RecordBatch backlog = RecordBatch.of(Collections.nCopies(4000, Records.record("ordinary message")));
+        RecordBatch urgent = RecordBatch.of(
+                List.of(Records.record("x".repeat(65_000)).with(List.of(new Record.Header(Priority.HEADER, "9")))));
+        for (RecordBatch batch : List.of(backlog, urgent)) {
+            broker().batchPublisher()
+                    .publish(TOPIC, OptionalInt.of(2), batch, Optional.empty())
+                    .join();
+        }
+        fixture.publish(TOPIC, 2, "x".repeat(20_000));
+        evict(TOPIC);
+
+        // Releasing the messages keeps the queue from reading up to the urgent one.
+        eventually(() -> {
+            List<LeasedMessage> leased = receive(Duration.ofSeconds(30)).join();
+            settle(leased, Action.RELEASE);
+            assertThat(leased.get(0).message().offset()).isEqualTo(4000);
+        });
     }
 
     @Test
