@@ -60,9 +60,7 @@ export class TopicBatcher {
         this.#fail(takeWhile(this.#unassigned, (next) => next.deadline <= deadline + DEADLINE_SPREAD_MILLIS), error);
       }
     }
-    const idle = new Set<number>();
-    for (const message of this.#unassigned.splice(0)) this.#assign(message, idle);
-    for (const partition of idle) void this.#sendAll(partition);
+    for (const message of this.#unassigned.splice(0)) this.#assign(message);
   }
 
   async #describe(deadline: number): Promise<void> {
@@ -73,8 +71,7 @@ export class TopicBatcher {
     this.#refreshAt = performance.now() + REFRESH_MILLIS;
   }
 
-  /** Adds the message's partition to `idle` if no loop sends its queue yet. */
-  #assign(message: Outgoing, idle: Set<number>): void {
+  #assign(message: Outgoing): void {
     if (message.size > this.#messageBytesMax) {
       const text = `the message has ${message.size} bytes, but '${this.topic}' allows ${this.#messageBytesMax}`;
       this.outcomes.failed(message, new InvalidArgumentError('MESSAGE_TOO_LARGE', text));
@@ -86,7 +83,7 @@ export class TopicBatcher {
       queue.push(message);
     } else {
       this.#queues.set(partition, [message]);
-      idle.add(partition);
+      queueMicrotask(() => void this.#sendAll(partition));
     }
   }
 
@@ -127,8 +124,8 @@ export class TopicBatcher {
   }
 
   async #sendSingle(partition: number, message: Outgoing): Promise<void> {
-    // The server must place a message with the application's id, so that it meets its repeats from other clients.
-    const request = message.request?.deduplicationId ? message.request : { ...message.request, partition };
+    // Without a key, the server places a message by its id, so that it meets its repeats from other clients.
+    const request = !message.key && message.request?.deduplicationId ? message.request : { ...message.request, partition };
     try {
       this.outcomes.stored(message, await this.#writer.writeSingle(request, message.deadline));
     } catch (error) {

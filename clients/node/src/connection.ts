@@ -4,7 +4,7 @@ import { Credentials } from './credentials';
 import { type MqError, UnavailableError } from './errors';
 import { Nodes, parseAddresses } from './nodes';
 import type { ClientOptions, Logger } from './options';
-import { retry } from './retry';
+import { retry, timeLeft } from './retry';
 import { fromStatus } from './status';
 import { Stream } from './stream';
 
@@ -42,10 +42,10 @@ export class Connection {
     idempotentUntil = Infinity,
   ): Promise<Response> {
     const encoded = requestSerialize(request);
-    const attempt = async () => {
-      const metadata = await this.#credentials.metadata(deadline - performance.now());
+    const attempt = async (until: number) => {
+      const metadata = await this.#credentials.metadata(until - performance.now());
       const channel = await this.#nodes.pick();
-      const options = { deadline: Date.now() + deadline - performance.now() };
+      const options = { deadline: Date.now() + timeLeft(until) };
       return new Promise<Response>((resolve, reject) => {
         channel.makeUnaryRequest(path, () => encoded, responseDeserialize, request, metadata, options, (error, response) => {
           if (error) reject(this.#failed(channel, fromStatus(error)));

@@ -84,6 +84,9 @@ function toBytes(name: string, value: unknown): Buffer {
   if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value);
   if (value instanceof ArrayBuffer) return Buffer.from(value.slice(0));
   if (ArrayBuffer.isView(value)) return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+  if (value instanceof Promise || value instanceof Map || value instanceof Set || value instanceof Blob) {
+    throw new TypeError(`${name} is a ${value.constructor.name}, whose JSON would be empty`);
+  }
   if (typeof value === 'object' && value !== null) return Buffer.from(JSON.stringify(value));
   throw new TypeError(`${name} must be bytes, a string or an object, but is ${value === null ? 'null' : typeof value}`);
 }

@@ -77,6 +77,7 @@ export class Publisher implements Outcomes {
 
   failed(message: Outgoing, error: unknown): void {
     if (message.enqueued) {
+      if (!this.#failure) this.connection.logger.warn(`An enqueued message for '${message.topic}' has failed:`, error);
       this.#failure ??= { error };
       message.result.promise.catch(ignore);
     }

@@ -17,22 +17,27 @@ function delayAfter(failures: number, error: MqError): number {
   return error instanceof LimitError ? Math.max(delay, error.retryAfter) : delay;
 }
 
-/** Repeats `attempt` until the deadline, or only until `idempotentUntil` once it may have taken effect. */
-export async function retry<T>(attempt: () => Promise<T>, deadline: number, idempotentUntil = Infinity): Promise<T> {
-  if (performance.now() >= deadline) {
-    throw new UnavailableError('DEADLINE_EXCEEDED', 'the timeout passed before the request could be sent', true);
-  }
+export function timeLeft(deadline: number): number {
+  const left = deadline - performance.now();
+  if (left <= 0) throw new UnavailableError('DEADLINE_EXCEEDED', 'the time ran out before the request could be sent', true);
+  return left;
+}
+
+/** Passes its deadline to each attempt. That is at most `idempotentUntil` once one may have taken effect. */
+export async function retry<T>(attempt: (until: number) => Promise<T>, deadline: number, idempotentUntil = Infinity): Promise<T> {
+  timeLeft(deadline);
   let unknown = false;
+  let until = deadline;
   for (let failures = 0; ; failures++) {
     try {
-      return await attempt();
+      return await attempt(until);
     } catch (error) {
       if (!(error instanceof MqError)) throw error;
       unknown ||= error.outcomeUnknown;
       error.outcomeUnknown = unknown;
       const delay = delayAfter(failures, error);
       const lasting = error.reason === 'LIMIT_REACHED' || (error.reason === 'QUOTA_EXCEEDED' && !error.retryAfter);
-      const until = unknown ? Math.min(deadline, idempotentUntil) : deadline;
+      if (unknown) until = Math.min(deadline, idempotentUntil);
       if (lasting || !error.retryable || performance.now() + delay >= until) throw error;
       await sleep(delay);
     }

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { Connection } from './connection';
-import { MqError } from './errors';
+import { ConflictError, MqError } from './errors';
 import type { Published } from './messages';
 import type { Batch } from './outgoing';
 import * as pb from './proto';
@@ -64,6 +64,9 @@ export class IdempotentWriter {
   }
 
   async #publish(request: pb.PublishRequest, deadline: number, idempotentUntil: number): Promise<Published> {
+    if (request.deduplicationId && !this.deduplicationWindow) {
+      throw new ConflictError('UPGRADE_UNFINISHED', 'this server would ignore a deduplication id; upgrade it');
+    }
     const response = await this.connection.call(pb.service.Publish, request, deadline, idempotentUntil);
     const { partition, offset, duplicate, scheduleId } = response;
     return { partition, offset: offset.toNumber(), duplicate, ...(scheduleId && { scheduleId }) };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import test, { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InvalidArgumentError, MqError } from '../dist/index.js';
 import { Outgoing } from '../dist/outgoing.js';
@@ -13,6 +13,7 @@ const unknownOutcome = () => Object.assign(new MqError('OUTCOME_UNKNOWN', '', tr
 class FakeConnection {
   timeout = 60_000;
   windowSeconds = 300;
+  logger = { warn: mock.fn() };
   /** @type {any[]} */ requests = [];
   /** @type {MqError[]} */ failures = [];
   /** @type {string[]} */ stored = [];
@@ -93,6 +94,7 @@ test('an invalid message fails alone, and flush reports it once', async () => {
   await assert.rejects(publisher.flush(), InvalidArgumentError);
   await publisher.flush();
   assert.deepEqual(server.stored, ['a', 'b', 'c']);
+  assert.equal(server.logger.warn.mock.callCount(), 1);
 });
 
 test('a key keeps its order across single requests and batches', async () => {
@@ -101,6 +103,27 @@ test('a key keeps its order across single requests and batches', async () => {
   await publisher.enqueue(new Outgoing('t', 'fast', { key: 'k', deduplicationId: '2' }));
   await publisher.publish(new Outgoing('t', 'last', { key: 'k' }));
   assert.deepEqual(server.stored, ['slow', 'fast', 'last']);
+  assert.deepEqual(server.requests.map(({ partition }) => partition), [0, 0, 0]);
+});
+
+test('an id is refused if the server would ignore it', async () => {
+  const { server, publisher } = setUp();
+  server.windowSeconds = 0;
+  await assert.rejects(publisher.publish(new Outgoing('t', 'unique', { deduplicationId: '1' })), /UPGRADE_UNFINISHED/);
+  await publisher.publish(new Outgoing('t', 'scheduled', { delay: 1 }));
+  assert.deepEqual(server.stored, ['scheduled']);
+});
+
+test('a payload whose JSON would be empty is refused', () => {
+  for (const payload of [Promise.resolve('job'), new Map([[1, 2]]), new Set([1]), new Blob(['job'])]) {
+    assert.throws(() => new Outgoing('t', payload), TypeError);
+  }
+});
+
+test('the attempt after an unknown outcome must end within the window', async () => {
+  const attempt = async (/** @type {number} */ until) => (until === Infinity ? Promise.reject(failures.pop()) : until);
+  const failures = [unknownOutcome()];
+  assert.equal(await retry(attempt, Infinity, 1e12), 1e12);
 });
 
 test('an unknown outcome is not retried beyond the window', async () => {

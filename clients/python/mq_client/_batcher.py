@@ -117,8 +117,8 @@ class TopicBatcher:
 
     async def _send_single(self, partition: int, message: Outgoing) -> None:
         assert message.request is not None
-        # The server must place a message with the application's id, so that it meets its repeats from other clients.
-        if not message.request.deduplication_id:
+        # Without a key, the server places a message by its id, so that it meets its repeats from other clients.
+        if message.key is not None or not message.request.deduplication_id:
             message.request.partition = partition
         try:
             published = await self._writer.write_single(message.request, message.deadline)

@@ -14,7 +14,7 @@ from ._credentials import Credentials
 from ._errors import MqError, UnavailableError, closed, from_status, unavailable
 from ._nodes import Nodes, parse_addresses
 from ._options import ClientOptions
-from ._retry import retry
+from ._retry import retry, time_left
 from ._times import seconds
 
 R = TypeVar("R", bound=Message)
@@ -82,16 +82,15 @@ class Connection:
         deadline: float | None = None, idempotent_until: float = math.inf,
     ) -> R:
         """Makes a unary call, with retries."""
-        until = monotonic() + self.timeout if deadline is None else deadline
         encoded = request.SerializeToString()
 
-        async def attempt() -> R:
+        async def attempt(until: float) -> R:
             metadata = await self._credentials.metadata(until - monotonic())
             async with self._channel() as channel:
                 call = channel.unary_unary(_SERVICE + method)
-                return _decode(response, await call(encoded, metadata=metadata, timeout=until - monotonic()))
+                return _decode(response, await call(encoded, metadata=metadata, timeout=time_left(until)))
 
-        return await retry(attempt, until, idempotent_until)
+        return await retry(attempt, monotonic() + self.timeout if deadline is None else deadline, idempotent_until)
 
     @asynccontextmanager
     async def stream(self, method: str, response: type[R]) -> AsyncIterator[Stream[R]]:

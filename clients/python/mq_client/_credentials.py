@@ -4,6 +4,7 @@ import asyncio
 import base64
 import ipaddress
 import re
+import threading
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -31,7 +32,10 @@ class Credentials:
         header = self._header
         if self._provider:
             try:
-                header = _bearer(await asyncio.wait_for(asyncio.to_thread(self._provider), timeout))
+                if threading.main_thread().is_alive():
+                    header = _bearer(await asyncio.wait_for(asyncio.to_thread(self._provider), timeout))
+                else:
+                    header = _bearer(self._provider())  # Python's executors stop with the main thread.
             except Exception as error:
                 raise unavailable(f"cannot obtain a token: {error!r}") from error
         return (("authorization", header),) if header else ()

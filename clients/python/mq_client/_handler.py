@@ -5,6 +5,7 @@ import inspect
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
+from contextlib import suppress
 from queue import SimpleQueue
 
 from . import _proto as pb
@@ -38,13 +39,15 @@ class HandlerRunner:
             if inspect.isawaitable(result):
                 await result
         except Reject as error:
-            return pb.Settlement(action=pb.Settlement.REJECT, reason=_reason(str(error)))
+            return pb.Settlement(action=pb.Settlement.REJECT, reason=_reason(error))
         except Retry as error:
             delay = duration("delay", error.delay)
-            return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(str(error)), delay=delay)
-        except (Exception, asyncio.CancelledError) as error:
+            return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(error), delay=delay)
+        except (KeyboardInterrupt, GeneratorExit):
+            raise
+        except BaseException as error:
             log.warning("%r failed in attempt %d", job, job.attempt, exc_info=True)
-            return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(f"{type(error).__name__}: {error}"))
+            return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(error, f"{type(error).__name__}: "))
         return pb.Settlement(action=pb.Settlement.ACK)
 
     def close(self) -> None:
@@ -75,6 +78,8 @@ class HandlerRunner:
                 future.set_exception(error if is_plain else RuntimeError(f"the handler raised {error!r}"))
 
 
-def _reason(text: str) -> str:
+def _reason(error: BaseException, text: str = "") -> str:
+    with suppress(Exception):  # A broken __str__ must not leave the job unsettled.
+        text += str(error)
     # Protobuf refuses the lone surrogates that undecodable file names leave in messages.
     return text[:_REASON_CHARACTERS_MAX].encode(errors="replace").decode()

@@ -7,6 +7,8 @@ from collections.abc import Callable, Coroutine
 from functools import cache
 from typing import Any, TypeVar
 
+from ._nodes import check_process
+
 T = TypeVar("T")
 _creation_lock = threading.Lock()
 
@@ -20,8 +22,7 @@ class LoopThread:
 
     def check_caller(self) -> None:
         """Raises where waiting for the loop would hang."""
-        if os.getpid() != self._pid:
-            raise RuntimeError("a client does not survive fork(); create it in the child process")
+        check_process(self._pid)
         if threading.get_ident() == self._thread.ident:
             raise RuntimeError("a future's callback or an async handler must not call the blocking client")
 

@@ -1,8 +1,10 @@
 """Chooses the node for each call. Any node will do, because nodes forward calls."""
 
 import asyncio
+import os
 import re
 from collections.abc import Sequence
+from functools import cache
 
 import grpc
 
@@ -13,6 +15,14 @@ from ._version import VERSION
 _HEAD_START_SECONDS = 0.25
 # After this time, the caller gets an error to report. The channels keep connecting.
 _CONNECT_SECONDS = 1.0
+
+# The first process that connected. A forked child inherits gRPC's state without its threads, so its calls would hang.
+_grpc_pid = cache(os.getpid)
+
+
+def check_process(pid: int) -> None:
+    if os.getpid() != pid:
+        raise RuntimeError("gRPC does not survive fork(); make no call before the fork, or spawn the child process")
 
 
 def parse_addresses(addresses: str | Sequence[str]) -> list[str]:
@@ -37,6 +47,7 @@ class Nodes:
         """Returns a connected channel."""
         if self.closed:
             raise closed()
+        check_process(_grpc_pid())
         # A channel binds to the running loop, which may not exist when the client is created.
         self._channels = self._channels or [self._open(address) for address in self._addresses]
         if _is_ready(self._channels[0]):

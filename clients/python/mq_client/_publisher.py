@@ -3,6 +3,7 @@
 import asyncio
 import concurrent.futures
 import threading
+from collections import deque
 from dataclasses import dataclass
 from time import monotonic
 
@@ -11,6 +12,7 @@ from ._connection import Connection
 from ._errors import closed
 from ._messages import Published
 from ._outgoing import Outgoing
+from ._retry import log
 
 # Roughly the memory of a message's objects and future, so that the limit also bounds tiny messages.
 _OVERHEAD_BYTES = 1024
@@ -35,12 +37,12 @@ class Publisher:
         self._flushes: list[_Flush] = []
         self._room = asyncio.Event()
         self._failure: Exception | None = None
-        self._finished = self._finished_bytes = 0
-
-        self._submit_lock = threading.Lock()  # Guards the fields below.
-        self._inbox: list[Outgoing] = []
-        self._submitted = self._submitted_bytes = 0
+        self._inbox: deque[Outgoing] = deque()
+        self._distributed = self._finished = self._finished_bytes = self._submitted_bytes = 0
+        self._next_round, self._scheduled_round = 1, 0  # Of `_distribute`, which is scheduled once for many messages.
         self._closed = False
+        # The loop must never take this lock: a signal handler that waits for the loop may have interrupted its holder.
+        self._submitted_bytes_lock = threading.RLock()
 
     def submit(
         self, loop: asyncio.AbstractEventLoop, message: Outgoing,
@@ -49,14 +51,14 @@ class Publisher:
         """Accepts a message even if the buffer is full, so that messages keep the order of the calls."""
         message.future, message.enqueued = future, enqueued
         message.deadline = monotonic() + self._connection.timeout
-        with self._submit_lock:
-            if self._closed:
-                raise closed()
-            if not self._inbox:
-                loop.call_soon_threadsafe(self._distribute)
-            message.number = self._submitted = self._submitted + 1
+        if self._closed:
+            raise closed()
+        with self._submitted_bytes_lock:
             self._submitted_bytes += message.size + _OVERHEAD_BYTES
             self._inbox.append(message)
+        if (next_round := self._next_round) != self._scheduled_round:
+            loop.call_soon_threadsafe(self._distribute)
+            self._scheduled_round = next_round
 
     def is_full(self) -> bool:
         return self._submitted_bytes - self._finished_bytes >= self._buffer_bytes
@@ -67,8 +69,8 @@ class Publisher:
             await self._room.wait()
 
     async def flush(self) -> None:
-        with self._submit_lock:
-            flush = _Flush(self._submitted, self._submitted - self._finished, asyncio.Event())
+        self._distribute()
+        flush = _Flush(self._distributed, self._distributed - self._finished, asyncio.Event())
         if flush.remaining:
             self._flushes.append(flush)
             try:
@@ -83,14 +85,14 @@ class Publisher:
             raise failure
 
     async def close(self) -> None:
-        with self._submit_lock:
-            self._closed = True
+        self._closed = True
         await self.flush()
 
     def _distribute(self) -> None:
-        with self._submit_lock:
-            messages, self._inbox = self._inbox, []
-        for message in messages:
+        self._next_round += 1
+        for _ in range(len(self._inbox)):
+            message = self._inbox.popleft()
+            message.number = self._distributed = self._distributed + 1
             if message.topic not in self._topics:
                 self._topics[message.topic] = TopicBatcher(self._connection, message.topic, self._finish)
             self._topics[message.topic].add(message)
@@ -108,8 +110,9 @@ class Publisher:
             if isinstance(outcome, Published):
                 message.future.set_result(outcome)
                 return
-            if message.enqueued:
-                self._failure = self._failure or outcome
+            if message.enqueued and not self._failure:
+                log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
+                self._failure = outcome
             message.future.set_exception(outcome)
             message.future.exception()  # `flush` reports it, so asyncio need not log it for each ignored future.
         except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):

@@ -27,14 +27,20 @@ def _delay(failures: int, error: MqError) -> float:
     return max(delay, error.retry_after) if isinstance(error, LimitError) else delay
 
 
-async def retry(attempt: Callable[[], Awaitable[T]], deadline: float, idempotent_until: float = math.inf) -> T:
-    """Repeats `attempt` until the deadline, or only until `idempotent_until` once it may have taken effect."""
-    if monotonic() >= deadline:
-        raise UnavailableError("DEADLINE_EXCEEDED", "the timeout passed before the request could be sent", True)
-    failures, unknown = 0, False
+def time_left(deadline: float) -> float:
+    left = deadline - monotonic()
+    if left <= 0:
+        raise UnavailableError("DEADLINE_EXCEEDED", "the time ran out before the request could be sent", True)
+    return left
+
+
+async def retry(attempt: Callable[[float], Awaitable[T]], deadline: float, idempotent_until: float = math.inf) -> T:
+    """Passes its deadline to each attempt. That is at most `idempotent_until` once one may have taken effect."""
+    time_left(deadline)
+    failures, unknown, until = 0, False, deadline
     while True:
         try:
-            return await attempt()
+            return await attempt(until)
         except MqError as error:
             unknown = error.outcome_unknown = unknown or error.outcome_unknown
             delay = _delay(failures, error)

@@ -1,5 +1,6 @@
 """Turns SIGINT and SIGTERM into a graceful stop."""
 
+import os
 import signal
 import threading
 from collections.abc import Callable, Iterator
@@ -41,3 +42,8 @@ def _on_signal(*_: object) -> None:
     _restore()
     for stop in _stops:
         stop()
+
+
+# A process that a handler forks must not ignore SIGTERM, with which multiprocessing ends its children.
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_restore)

@@ -7,7 +7,7 @@ from time import monotonic
 
 from . import _proto as pb
 from ._connection import Connection
-from ._errors import MqError
+from ._errors import ConflictError, MqError
 from ._messages import Published
 from ._retry import retry
 
@@ -67,6 +67,8 @@ class IdempotentWriter:
         return await fallback(partition, batch, deadline)
 
     async def _publish(self, request: pb.PublishRequest, deadline: float, idempotent_until: float) -> Published:
+        if request.deduplication_id and not self.deduplication_window:
+            raise ConflictError("UPGRADE_UNFINISHED", "this server would ignore a deduplication id; upgrade it")
         response = await self._connection.call("Publish", request, pb.PublishResponse, deadline, idempotent_until)
         return Published(response.partition, response.offset, response.duplicate, response.schedule_id or None)
 
@@ -86,8 +88,7 @@ class IdempotentWriter:
     async def _with_sequence(self, partition: int, batch: pb.RecordBatch, deadline: float) -> int:
         async with self._registration:
             if self._producer is None:
-                registered = await retry(lambda: self._register(deadline), deadline)
-                self._producer = registered
+                self._producer = await retry(self._register, deadline)
             producer = self._producer
         request = pb.PublishBatchRequest(topic=self._topic, partition=partition, batch=batch)
         request.batch.producer_id, request.batch.producer_epoch = producer.id, producer.epoch

@@ -89,7 +89,7 @@ class PublishingTest(unittest.IsolatedAsyncioTestCase):
     async def test_invalid_message_fails_alone_and_flush_reports_it_once(self) -> None:
         for text in ("a", "invalid", "b", "c"):
             await self.client.enqueue("t", text)
-        with self.assertRaises(InvalidArgumentError):
+        with self.assertRaises(InvalidArgumentError), self.assertLogs("mq_client"):
             await self.client.flush()
         await self.client.flush()
         self.assertEqual(self.server.stored, [b"a", b"b", b"c"])
@@ -99,6 +99,19 @@ class PublishingTest(unittest.IsolatedAsyncioTestCase):
         (await self.client.enqueue("t", "cancelled", key="k", deduplication_id="2")).cancel()
         await self.client.publish("t", "last", key="k")
         self.assertEqual(self.server.stored, [b"slow", b"cancelled", b"last"])
+        self.assertTrue(all(request.HasField("partition") for request in self.server.requests))
+
+    async def test_id_is_refused_if_the_server_would_ignore_it(self) -> None:
+        self.server.window = 0
+        with self.assertRaisesRegex(MqError, "UPGRADE_UNFINISHED"):
+            await self.client.publish("t", "unique", deduplication_id="1")
+        await self.client.publish("t", "scheduled", delay=1)
+        self.assertEqual(self.server.stored, [b"scheduled"])
+
+    async def test_attempt_after_an_unknown_outcome_must_end_within_the_window(self) -> None:
+        attempt = AsyncMock(side_effect=[unknown_outcome(), "stored"])
+        await retry(attempt, math.inf, idempotent_until=1e12)
+        attempt.assert_awaited_with(1e12)
 
     async def test_unknown_outcome_is_not_retried_beyond_the_window(self) -> None:
         with self.assertRaises(MqError):
