@@ -74,6 +74,8 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         } catch (error) {
           this.#stream?.cancel();
           if (!this.#closing) await reconnects.pauseOrThrow(error);
+          // The next stream starts at the committed offsets.
+          if (this.#autoCommit && !this.#closing) await this.#commitOrWarn();
         }
       }
     } finally {

@@ -58,19 +58,18 @@ export class Prefetch {
     return { messages, bytes };
   }
 
-  releaseSurplus(now: number): void {
-    const oldest = this.#waiting[0];
-    if (oldest && now - oldest.response.receivedAt > WAIT_MILLIS_MAX) this.#releaseBeyond(this.#target(now));
+  /** Returns whether the caller must revoke the stream's credit, which would bring the released jobs back. */
+  releaseSurplus(now: number): boolean {
+    const waited = now - (this.#waiting[0]?.response.receivedAt ?? now);
+    if (this.#waiting.length <= this.#target(now) || waited <= WAIT_MILLIS_MAX) return false;
+    this.reset(this.#target(now));
+    return true;
   }
 
-  /** Releases all waiting jobs, and forgets the stream's credit. */
-  reset(): void {
-    this.#releaseBeyond(0);
+  /** Releases the waiting jobs beyond `kept`, and forgets the stream's credit. */
+  reset(kept = 0): void {
     this.#credit = { messages: 0, bytes: 0 };
-  }
-
-  #releaseBeyond(count: number): void {
-    for (const lease of this.#waiting.splice(count)) {
+    for (const lease of this.#waiting.splice(kept)) {
       this.#waitingBytes -= lease.response.bytesEach;
       this.leases.settle(lease, { action: 'RELEASE' });
     }

@@ -191,7 +191,7 @@ export class Worker {
 
   #checkLeases(): void {
     this.#checkTimer = undefined;
-    this.#prefetch.releaseSurplus(performance.now());
+    if (this.#prefetch.releaseSurplus(performance.now())) this.#stream?.send({ credit: { revoke: true } });
     this.#leases.queueDue(performance.now());
     this.#advanceSoon();
   }

@@ -67,6 +67,7 @@ test('prefetch follows the rate of the handlers', () => {
   assert.equal(prefetch.grant(0, 0), undefined);
   for (let i = 0; i < 100; i++) prefetch.countFinished(0);
   assert.equal(prefetch.grant(0, 0)?.messages, 49);
-  prefetch.releaseSurplus(3000);
+  assert.ok(prefetch.releaseSurplus(3000));
+  assert.equal(prefetch.grant(1, 3000)?.messages, 1);
   assert.deepEqual(sentAt(3000), { waiting: 'RELEASE' });
 });

@@ -121,6 +121,8 @@ class AsyncConsumer:
                 except MqError as error:
                     self._buffer.clear()
                     await reconnects.pause_or_raise(error)
+                    if self._committer:
+                        await self._commit_or_warn()  # The next stream starts at the committed offsets.
         except Exception as error:
             self._failure = error
             self._arrived.set()

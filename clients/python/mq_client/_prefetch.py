@@ -52,17 +52,17 @@ class Prefetch:
         self._credit_bytes += size
         return pb.Credit(messages=messages, bytes=size)
 
-    def release_surplus(self, now: float) -> None:
-        if self._waiting and now - self._waiting[0].received_at > _WAIT_SECONDS_MAX:
-            self._release_beyond(self._target(now))
+    def release_surplus(self, now: float) -> bool:
+        """Returns whether the caller must revoke the stream's credit, which would bring the released jobs back."""
+        if len(self._waiting) <= self._target(now) or now - self._waiting[0].received_at <= _WAIT_SECONDS_MAX:
+            return False
+        self.reset(self._target(now))
+        return True
 
-    def reset(self) -> None:
-        """Releases all waiting jobs, and forgets the stream's credit."""
-        self._release_beyond(0)
+    def reset(self, kept: int = 0) -> None:
+        """Releases the waiting jobs beyond `kept`, and forgets the stream's credit."""
         self._credit = self._credit_bytes = 0
-
-    def _release_beyond(self, count: int) -> None:
-        while len(self._waiting) > count:
+        while len(self._waiting) > kept:
             lease = self._waiting.pop()
             self._waiting_bytes -= lease.size
             self._leases.release(lease)

@@ -187,7 +187,8 @@ class AsyncWorker:
 
     def _check_leases(self) -> None:
         self._check_timer = None
-        self._prefetch.release_surplus(monotonic())
+        if self._prefetch.release_surplus(monotonic()) and self._stream:
+            self._stream.send(pb.ConsumeRequest(credit=pb.Credit(revoke=True)))
         self._leases.queue_due(monotonic())
         self._advance_soon()
 

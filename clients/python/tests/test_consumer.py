@@ -3,9 +3,10 @@ import unittest
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
-from unittest.mock import Mock
+from unittest.mock import AsyncMock, Mock
 
 from mq_client import AsyncConsumer, _proto as pb
+from mq_client._errors import unavailable
 
 
 class ConsumerTest(unittest.IsolatedAsyncioTestCase):
@@ -32,3 +33,22 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
         await consumer.close()
         self.assertEqual(committed, [1])
         await first
+
+    async def test_processed_messages_are_committed_before_a_reconnect(self) -> None:
+        call = AsyncMock()
+
+        @asynccontextmanager
+        async def stream(*_: object) -> AsyncIterator[Mock]:
+            messages = [pb.Message(offset=call.await_count)]
+
+            async def read() -> pb.Message:
+                await asyncio.sleep(0)
+                if not messages:
+                    raise unavailable("the stream has ended")
+                return messages.pop()
+
+            yield Mock(read=read)
+
+        with self.assertLogs("mq_client"):
+            async with AsyncConsumer(Mock(stream=stream, call=call), "t", "g") as consumer:
+                self.assertEqual([(await anext(consumer)).offset, (await anext(consumer)).offset], [0, 1])

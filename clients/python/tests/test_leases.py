@@ -60,5 +60,6 @@ class LeasesTest(unittest.TestCase):
         for _ in range(100):
             self.prefetch.count_finished(0)
         self.assertEqual(self.prefetch.grant(0, 0), pb.Credit(messages=49))
-        self.prefetch.release_surplus(3)
+        self.assertTrue(self.prefetch.release_surplus(3))
+        self.assertEqual(self.prefetch.grant(1, 3), pb.Credit(messages=1, bytes=16 * 1024 * 1024))
         self.assertEqual(self.sent_at(3), {"waiting": RELEASE})

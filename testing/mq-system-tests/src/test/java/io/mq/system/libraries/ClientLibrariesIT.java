@@ -124,7 +124,9 @@ class ClientLibrariesIT {
 
     @Test
     void workContinuesWhenANodeFreezesAndWhenTheLeaderDies() throws Exception {
-        ServerOptions common = ServerOptions.in(directory.resolve("cluster")).with("mq.cluster.election-timeout", "2s");
+        ServerOptions common = ServerOptions.in(directory.resolve("cluster"))
+                .with("mq.cluster.election-timeout", "2s")
+                .with("mq.cluster.shards", "3");
         try (Cluster cluster = Cluster.launch(common, new LoopbackNetwork(), 3, Set.of())) {
             cluster.awaitReady(Duration.ofMinutes(4));
             // Clients start at the first address and move on to the second, which is the leader's.
@@ -259,6 +261,25 @@ class ClientLibrariesIT {
             fixed.assertExitsCleanly();
             publisher.run("publish", trial.name, "second");
             eventually().until(() -> renewing.events("finished").contains("second"));
+        });
+    }
+
+    @Test
+    void publisherAndWorkerNeedOnlyTheirOwnPermissions() {
+        eachLibrary(trial -> {
+            trial.queue(Map.of());
+            String mayPublish = createToken("publish topic:" + trial.name).getSecret();
+            String mayConsume = createToken("consume topic:" + trial.name, "consume group:" + trial.name)
+                    .getSecret();
+
+            // With a timeout beyond the deduplication window, a client takes a producer id.
+            for (int timeout : List.of(60_000, 600_000)) {
+                trial.client(Map.of("token", mayPublish, "timeout", timeout)).run("publish", trial.name, "job");
+            }
+            trial.client(Map.of("token", mayConsume))
+                    .begin("work", trial.name, trial.name)
+                    .awaitEvents("finished", 2);
+            trial.awaitSettled();
         });
     }
 
