@@ -12,6 +12,7 @@ import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.config.DeliverySettings;
 import io.mq.core.config.StorageSettings;
+import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
@@ -27,14 +28,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DeduplicationTest {
-    private BrokerFixture fixture;
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final BrokerFixture fixture = new BrokerFixture(Path.of("/mq"), disk);
 
     @BeforeEach
-    void start(@TempDir Path directory) {
-        fixture = new BrokerFixture(directory);
+    void start() {
         fixture.start();
         fixture.create("t", 4);
     }
@@ -145,7 +145,8 @@ class DeduplicationTest {
                 .transactions()
                 .transact("", transaction(IntStream.range(0, 2000).mapToObj(Integer::toString)))
                 .join();
-        fixture.set(StorageSettings.FREE_BYTES_MIN.key(), "1000000GiB").restart();
+        disk.setCapacity(1 << 30);
+        fixture.set(StorageSettings.FREE_BYTES_MIN.key(), "2GiB").restart();
 
         assertThatThrownBy(() -> publish("t", "new")).hasMessageContaining("free");
         assertThat(publish("t", "1999").isDuplicate()).isTrue();
