@@ -152,7 +152,7 @@ public final class Message {
     }
 
     /**
-     * Like {@link #withDeduplicationId}, but the id may be longer, and is left out while an upgrade is unfinished.
+     * Like {@link #withDeduplicationId}, but the id may be longer, and is left out if the broker cannot accept it.
      *
      * @hidden for internal use only
      */

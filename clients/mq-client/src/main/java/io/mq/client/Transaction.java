@@ -43,7 +43,7 @@ public final class Transaction implements AutoCloseable {
     /**
      * Adds a copy of a message. A topic's messages keep their order if they have the same key, the same explicit
      * partition, or neither. If one of them has a deduplication id, those with neither may go to different partitions.
-     * The commit leaves out a message that repeats an id. A transaction can have up to 1,000 ids.
+     * The commit leaves out a message that repeats an id.
      */
     public void send(String topic, Message message) {
         pending.send("send", entry(topic, message).build(), message.record(), message.deduplicationId());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.client.internal.transaction.BranchId;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.DeduplicationId;
 import java.io.IOException;
 import java.time.Duration;
@@ -154,13 +156,57 @@ class JobControlsTest extends WithRealBroker {
         assertThat(payloads()).containsExactly("a", "b", "c", "d");
     }
 
+    private static Message[] lenient(int count, String idPrefix, int payloadBytes) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> Message.of(new byte[payloadBytes]).withLenientDeduplicationId(idPrefix + i))
+                .toArray(Message[]::new);
+    }
+
+    @Test
+    void everyMessageOfTheLargestTransactionCanHaveAnId() {
+        commit(once("9999"));
+        commit(IntStream.range(0, 10_000).mapToObj(i -> once("" + i)).toArray(Message[]::new));
+
+        assertThat(stored(TOPIC)).isEqualTo(10_000);
+    }
+
+    @Test
+    void lenientIdsNeverMakeATransactionTooLarge() {
+        // The ids exceed the limits of the broker, of gRPC and of the client, in this order.
+        commit(lenient(1000, "", 1080));
+        commit(lenient(10_000, "x".repeat(250), 0));
+        commit(lenient(10_000, "\uD83D\uDE00".repeat(250), 0));
+
+        assertThat(stored(TOPIC)).isEqualTo(21_000);
+    }
+
+    @Test
+    void onlyNewLenientIdsAreOmittedWhileTheMemoryIsFull() {
+        Message[] messages = lenient(20, "", 0);
+        // The transactor and the producer need the same share, so they must exist first.
+        commit(messages[7]);
+        producer.send(Message.of("plain")).join();
+        MemoryAccount metadata = broker.core().memory().account(Share.METADATA);
+        metadata.charge(metadata.limit() / 8 * 7);
+
+        assertThat(sendAll(producer, 20, i -> messages[i]))
+                .filteredOn(each -> !each.duplicate())
+                .map(Published::offset)
+                .hasSize(19)
+                .isSorted();
+        commit(messages[0]);
+
+        assertThatThrownBy(() -> commit(once("a"))).hasMessageContaining("deduplication ids");
+        assertThat(stored(TOPIC)).isEqualTo(22);
+    }
+
     @Test
     void onlyLenientIdsAreOmittedBeforeTheUpgrade() throws IOException, XAException {
         broker.restartBeforeUpgrade();
         Message lenient = Message.of("m").withLenientDeduplicationId("m");
 
         assertThat(sendAll(producer, 20, i -> lenient)).map(Published::offset).isSorted();
-        commit(lenient);
+        commit(lenient(1001, "", 0));
         MqXaResource xa = client.xaResource();
         Xid xid = new BranchId(1, "ab", "");
         xa.start(xid, XAResource.TMNOFLAGS);
@@ -171,7 +217,7 @@ class JobControlsTest extends WithRealBroker {
 
         assertThatThrownBy(() -> producer.send(once("a")).join()).hasMessageContaining("upgrade");
         assertThatThrownBy(() -> commit(once("a"))).hasMessageContaining("upgrade");
-        assertThat(stored(TOPIC)).isEqualTo(22);
+        assertThat(stored(TOPIC)).isEqualTo(1022);
     }
 
     @Test

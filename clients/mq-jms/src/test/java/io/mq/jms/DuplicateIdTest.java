@@ -61,6 +61,18 @@ class DuplicateIdTest extends WithXaBroker {
     }
 
     @Test
+    void transactionCanHaveMoreThanAThousandIds() throws JMSException {
+        try (JMSContext transacted = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            for (int i = 0; i < 1500; i++) {
+                with(transacted, i % 2).send(orders, "m" + i);
+            }
+            transacted.commit();
+        }
+
+        assertThat(drain(orders)).containsExactly("m0", "m1");
+    }
+
+    @Test
     void anyValueIsAcceptedAndStaysOnTheMessage() throws JMSException {
         String tooLong = "x".repeat(300);
         for (Object id : List.of(7L, tooLong + 1, tooLong + 2, "")) {

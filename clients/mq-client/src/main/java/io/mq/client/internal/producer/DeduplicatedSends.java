@@ -170,14 +170,18 @@ final class DeduplicatedSends {
             // gRPC itself refuses an oversized request, without a reason.
             boolean isInvalid = why.code() == Code.INVALID_ARGUMENT
                     || (why.code() == Code.RESOURCE_EXHAUSTED && why.reason().isEmpty());
-            if (isInvalid && batch.count() > 1) {
+            // Single messages find out which ids are repeats, which a full memory still recognizes.
+            boolean lacksMemory =
+                    DeduplicationId.isMemoryFull(why) && batch.idAt(0).isLenient() && !batch.uncertain;
+            if ((isInvalid || lacksMemory) && batch.count() > 1) {
                 replaceFirst(sender, batch.split(builders));
             } else if (isInvalid && batch.isSingleTracedMessage()) {
                 replaceFirst(sender, List.of(batch.withoutTraceHeaders(builders)));
+            } else if ((lacksMemory || why.reason().equals(Reasons.UPGRADE_UNFINISHED)) && batch.tryOmitIds()) {
+                DeduplicationId.warnOfOmission(why);
+                returnToStream();
             } else if (why.isRetryable() || why.isOutcomeUnknown()) {
                 connection.loop().after(why.retryAfter().orElseGet(backoff::next), this::attempt);
-            } else if (why.reason().equals(Reasons.UPGRADE_UNFINISHED) && batch.tryOmitIds()) {
-                returnToStream();
             } else {
                 reports.failed(sender.withIds.remove(), batch.uncertain ? why.withUnknownOutcome() : why);
                 sendNext(sender);
@@ -185,13 +189,8 @@ final class DeduplicatedSends {
         }
 
         private void returnToStream() {
-            DeduplicationId.warnOfOmission();
             while (!sender.withIds.isEmpty()) {
-                PendingBatch part = sender.withIds.removeLast();
-                if (part.hasIds()) {
-                    part.tryOmitIds();
-                }
-                sender.putBack(part);
+                sender.putBack(sender.withIds.removeLast());
             }
             onIdle.accept(sender);
         }

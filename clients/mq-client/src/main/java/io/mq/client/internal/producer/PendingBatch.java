@@ -24,7 +24,7 @@ final class PendingBatch {
 
     private static final int INITIAL_CALLBACK_CAPACITY = 8;
 
-    /** The server's limit for the publishes of one transaction. */
+    /** The most publishes that servers of all versions accept in one transaction. */
     private static final int IDS_MAX = 1000;
 
     /** The result of a batch, which can be reported to the callback of each of its messages. */

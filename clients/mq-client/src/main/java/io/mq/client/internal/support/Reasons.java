@@ -30,9 +30,13 @@ public final class Reasons {
     /** The server is short of memory, or too many calls are waiting. */
     public static final String BROKER_BUSY = "BROKER_BUSY";
 
-    /** The server's disk is nearly full. */
+    /** The request needs a higher feature level. */
     public static final String UPGRADE_UNFINISHED = "UPGRADE_UNFINISHED";
 
+    /** A setting's limit is reached, or a memory share is full. */
+    public static final String LIMIT_REACHED = "LIMIT_REACHED";
+
+    /** The server's disk is nearly full. */
     public static final String DISK_FULL = "DISK_FULL";
 
     /** The user has exceeded a quota. */

@@ -8,7 +8,6 @@ import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.consumer.TransactedOffsets;
 import io.mq.client.internal.support.DeduplicationId;
 import io.mq.client.internal.support.Errors;
-import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.tracing.SendSpan;
 import io.mq.client.internal.worker.Lease;
 import io.mq.client.internal.worker.TransactedAcks;
@@ -78,12 +77,7 @@ public final class PendingTransaction {
         requireOpen();
         SendSpan span = shared.tracing.startSend(operation, entry.getTopic(), record);
         try {
-            buffer.send(
-                    id == null
-                            ? entry
-                            : entry.toBuilder().setDeduplicationId(id.text()).build(),
-                    record,
-                    span);
+            buffer.send(entry, record, id, span);
             if (id != null && !id.isLenient()) {
                 needsIds = true;
             }
@@ -186,29 +180,20 @@ public final class PendingTransaction {
     private void callUntilAccepted(
             TransactRequest.Builder request, java.util.function.Consumer<TransactRequest.Builder> call) {
         UndeliverableReplies replies = new UndeliverableReplies(request);
+        if (!needsIds) {
+            LenientIds.omitIfTooLarge(request, shared.bytesMax);
+        }
         while (hasWork(request)) {
             try {
                 call.accept(request);
                 return;
             } catch (MqException e) {
-                if (!tryOmitIds(request, e) && !(dropsReplies && replies.tryRecoverFrom(e))) {
+                boolean hasOmittedIds = !needsIds && LenientIds.tryOmitAfter(e, request);
+                if (!hasOmittedIds && !(dropsReplies && replies.tryRecoverFrom(e))) {
                     throw e;
                 }
             }
         }
-    }
-
-    /** Removes lenient deduplication ids from a request that a broker has refused because it cannot store them yet. */
-    private boolean tryOmitIds(TransactRequest.Builder request, MqException failure) {
-        if (needsIds
-                || !failure.reason().equals(Reasons.UPGRADE_UNFINISHED)
-                || request.getPublishesList().stream()
-                        .allMatch(each -> each.getDeduplicationId().isEmpty())) {
-            return false;
-        }
-        DeduplicationId.warnOfOmission();
-        request.getPublishesBuilderList().forEach(TransactionPublish.Builder::clearDeduplicationId);
-        return true;
     }
 
     private synchronized TransactRequest.Builder startSubmitting() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.mq.batch.Record;
 import io.mq.client.MqException;
+import io.mq.client.internal.support.DeduplicationId;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.RecordProtos;
 import io.mq.client.internal.tracing.SendSpan;
@@ -13,13 +14,15 @@ import io.mq.proto.TransactRequest;
 import io.mq.proto.TransactionPublish;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The sends and acks of one transaction, within the limits of one request. Not thread-safe. */
 final class TransactionBuffer {
 
-    /** The server's limit for each of a request's lists. */
+    /** The server's limit for each of a request's lists. With deduplication ids, each message may have an entry. */
     private static final int ENTRIES_MAX = 1000;
 
     /** The server's limit for the messages of a request, and also for its acks. */
@@ -35,6 +38,9 @@ final class TransactionBuffer {
     /** The entries that further messages may join, keyed by their encoded topic, partition and due time. */
     private final Map<ByteString, TransactionPublish.Builder> open = new HashMap<>();
 
+    /** Every encoded combination of topic, partition and due time. */
+    private final Set<ByteString> destinations = new HashSet<>();
+
     private final TransactedAcks acks = new TransactedAcks();
     private final List<SendSpan> spans = new ArrayList<>();
     private long bytes;
@@ -49,40 +55,48 @@ final class TransactionBuffer {
     /**
      * Copies a message into the buffer.
      *
-     * @param entry the topic, partition, due time and deduplication id
+     * @param entry the topic, partition and due time
+     * @param id null if the message has none. A lenient id counts towards no limit, because it can be left out.
      * @param span null if tracing is off
      */
-    void send(TransactionPublish entry, Record record, SendSpan span) {
+    void send(TransactionPublish entry, Record record, DeduplicationId id, SendSpan span) {
         ByteString destination = entry.toByteString();
-        boolean isNew = !open.containsKey(destination);
+        boolean isNew = !destinations.contains(destination);
         require(messageCount < MESSAGES_MAX, "messages", MESSAGES_MAX);
         require(
-                !isNew || publishes.size() < ENTRIES_MAX,
-                "combinations of topic, partition, due time and deduplication id",
+                !isNew || destinations.size() < ENTRIES_MAX,
+                "combinations of topic, partition and due time",
                 ENTRIES_MAX);
         int overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
+        if (id != null && !id.isLenient()) {
+            // The message needs its own entry, and so may the next one.
+            overhead += 3 * FIELD_BYTES
+                    + 2 * destination.size()
+                    + ByteString.copyFromUtf8(id.text()).size();
+        }
         io.mq.proto.Record message = RecordProtos.toProto(span == null ? record : span.addContextTo(record));
         if (span != null && bytes + overhead + message.getSerializedSize() > bytesMax) {
             span.contextDropped();
             message = RecordProtos.toProto(record);
         }
         reserve((long) overhead + message.getSerializedSize());
-        (isNew ? addEntry(entry, destination) : open.get(destination)).addMessages(message);
+        destinations.add(destination);
+        if (id == null) {
+            open.computeIfAbsent(destination, any -> addEntry(entry)).addMessages(message);
+        } else {
+            addEntry(entry).setDeduplicationId(id.text()).addMessages(message);
+            // A later message would overtake this one if it joined an earlier entry.
+            open.values().removeIf(earlier -> earlier.getTopic().equals(entry.getTopic()));
+        }
         messageCount++;
         if (span != null) {
             spans.add(span);
         }
     }
 
-    private TransactionPublish.Builder addEntry(TransactionPublish entry, ByteString destination) {
+    private TransactionPublish.Builder addEntry(TransactionPublish entry) {
         TransactionPublish.Builder added = entry.toBuilder();
         publishes.add(added);
-        if (entry.getDeduplicationId().isEmpty()) {
-            open.put(destination, added);
-        } else {
-            // A later message would overtake this one if it joined an earlier entry.
-            open.values().removeIf(earlier -> earlier.getTopic().equals(entry.getTopic()));
-        }
         return added;
     }
 
@@ -129,6 +143,7 @@ final class TransactionBuffer {
         spans.clear();
         publishes.clear();
         open.clear();
+        destinations.clear();
     }
 
     /** Empties the buffer, and has the acked messages redelivered. */
@@ -143,5 +158,6 @@ final class TransactionBuffer {
         spans.clear();
         publishes.clear();
         open.clear();
+        destinations.clear();
     }
 }
