@@ -116,7 +116,7 @@ public final class GroupMessages {
 
     public static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
         RetryPolicy retries = settings.retries();
-        return io.mq.proto.GroupSettings.newBuilder()
+        io.mq.proto.GroupSettings.Builder proto = io.mq.proto.GroupSettings.newBuilder()
                 .setAckMode(AckMode.valueOf(settings.kind().name()))
                 .setFilter(settings.filter())
                 .setLease(Times.toProto(settings.lease()))
@@ -126,9 +126,12 @@ public final class GroupMessages {
                 .setBackoffMax(Times.toProto(retries.backoffMax()))
                 .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(
                         retries.afterLastAttempt().name()))
-                .setBrakePercent(retries.brakePercent())
-                .setRateLimit(settings.limits().rate())
-                .setConcurrencyLimit(settings.limits().concurrency())
-                .build();
+                .setBrakePercent(retries.brakePercent());
+        // A program for 0.4.0 may compare the response with the settings that it has sent.
+        if (settings.limits().throttles()) {
+            proto.setRateLimit(settings.limits().rate())
+                    .setConcurrencyLimit(settings.limits().concurrency());
+        }
+        return proto.build();
     }
 }
