@@ -20,8 +20,8 @@ public record DeliveryLimits(double rate, int concurrency, Optional<GroupPause> 
         if (rate != 0 && !(rate >= RATE_MIN && rate <= LIMIT_MAX)) {
             throw Bounds.invalid(
                     "rate_limit",
-                    "must be from %s to %d per second, or 0 for no limit, found %s"
-                            .formatted(RATE_MIN, LIMIT_MAX, rate));
+                    "must be from %s per second (3.6 per hour) to %d, or 0 for no limit"
+                            .formatted(RATE_MIN, LIMIT_MAX));
         }
         // A record would distinguish -0.0 from 0.0.
         rate = Math.abs(rate);

@@ -2,6 +2,7 @@ package io.mq.core.queue;
 
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,6 +28,8 @@ final class Permits implements AutoCloseable {
         if (throttle.isPresent() && !credits.isEmpty()) {
             hasAsked = true;
             left = throttle.get().borrow(dispatcher);
+            // A frozen member never settles, and would collect all permits if the members simply took turns.
+            credits.sort(Comparator.comparingInt(Member.MemberCredit::held));
             int share = Math.max(1, left / credits.size());
             credits.replaceAll(credit -> credit.atMost(share));
         }

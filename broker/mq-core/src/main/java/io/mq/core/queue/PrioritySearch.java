@@ -25,6 +25,9 @@ final class PrioritySearch {
     /** Bounds the cost of examining passed-over messages again, in records per message that the queue reads. */
     private static final int RESCANS_PER_MESSAGE = 16;
 
+    /** After this time, urgent messages without keys no longer wait for older ones whose keys are being checked. */
+    private static final long KEYLESS_WAIT_NANOS = Duration.ofMillis(100).toNanos();
+
     private static final long BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final QueueContext context;
@@ -33,6 +36,9 @@ final class PrioritySearch {
 
     /** For each priority, the offset before which no message of that or a higher priority can be admitted. */
     private final long[] cursors = new long[Priority.MAX + 1];
+
+    /** Finds the messages without keys while this search is busy checking keys. Null in that search itself. */
+    private final PrioritySearch keyless;
 
     private Basis basis;
 
@@ -43,6 +49,7 @@ final class PrioritySearch {
     private long scannedSincePassOver;
 
     private boolean isRunning;
+    private long startedNanos;
     private boolean isDownloading;
     private long backoffEndNanos;
 
@@ -63,9 +70,14 @@ final class PrioritySearch {
     }
 
     PrioritySearch(QueueContext context, Backlog backlog, SearchWait wait) {
+        this(context, backlog, wait, new PrioritySearch(context, backlog, wait, null));
+    }
+
+    private PrioritySearch(QueueContext context, Backlog backlog, SearchWait wait, PrioritySearch keyless) {
         this.context = context;
         this.backlog = backlog;
         this.wait = wait;
+        this.keyless = keyless;
         this.backoffEndNanos = context.nanoTime();
     }
 
@@ -130,8 +142,11 @@ final class PrioritySearch {
         floor = above;
         onProgress = progress;
         if (!isRunning && !isBackingOff()) {
+            startedNanos = context.nanoTime();
             rewindIfOutdated();
             scanNext(topic);
+        } else if (isRunning && keyless != null && context.nanoTime() - startedNanos > KEYLESS_WAIT_NANOS) {
+            keyless.start(topic, above, progress);
         }
     }
 
@@ -140,6 +155,7 @@ final class PrioritySearch {
                 context.now(), context.state().settings(backlog.id().group()).retries());
         int priority = highestFrom(topic, summary.next());
         if (priority <= floor || isObsolete()) {
+            onProgress = () -> {};
             return;
         }
         StateMemory.Claim claim = context.memory().claim();
@@ -148,7 +164,7 @@ final class PrioritySearch {
             backoffEndNanos = context.nanoTime() + BACKOFF_NANOS;
             return;
         }
-        UrgentScan scan = new UrgentScan(context, topic, backlog, summary, priority, cursors, count);
+        UrgentScan scan = new UrgentScan(context, topic, backlog, summary, priority, cursors, count, keyless == null);
         isRunning = true;
         wait.searchStarted();
         var unused = scan.run(this::setDownloading)
@@ -167,6 +183,7 @@ final class PrioritySearch {
     private synchronized void finished(Topic topic, UrgentScan scan, Integer admitted, Throwable failure) {
         wait.searchEnded(failure == null ? admitted : 0);
         isRunning = false;
+        Runnable progress = onProgress;
         if (failure != null) {
             LOG.log(Level.DEBUG, "A search for urgent messages failed, and will be repeated", failure);
             backoffEndNanos = context.nanoTime() + BACKOFF_NANOS;
@@ -176,7 +193,7 @@ final class PrioritySearch {
                 scanNext(topic);
             }
         }
-        onProgress.run();
+        progress.run();
         if (!isRunning) {
             // The callback would keep a dispatcher without members in memory.
             onProgress = () -> {};

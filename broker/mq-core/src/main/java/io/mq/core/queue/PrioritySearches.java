@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** The priority searches of a node. They outlive dispatchers, which may last for only one receive call. Thread-safe. */
 final class PrioritySearches {
-    private static final int SEARCH_HEAP_BYTES = 500;
+    private static final int SEARCH_HEAP_BYTES = 700;
 
     private final QueueContext context;
     private final Map<Backlog, PrioritySearch> byBacklog = new ConcurrentHashMap<>();

@@ -1,9 +1,10 @@
 package io.mq.core.queue;
 
+import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordCodec;
+import io.mq.batch.RecordReader;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.queue.AdmitEarlyCommand;
@@ -27,14 +28,13 @@ import io.mq.core.storage.SegmentNotCachedException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +67,7 @@ final class UrgentScan {
     /** False if blocked messages would take the room that ready ones need. */
     private final boolean takesKeys;
 
+    private final boolean ignoresKeyed;
     private final long[] cursors;
     private final MessageDigest digest = Sha256.newDigest();
     private final NavigableMap<Long, Arrival> candidates = new TreeMap<>();
@@ -74,8 +75,10 @@ final class UrgentScan {
     /** The offsets of the candidates, by key digest. */
     private final Map<Long, NavigableSet<Long>> byKey = new HashMap<>();
 
-    /** The hash codes of those keys, which save computing the digest of most other keys. */
-    private final Set<Integer> keyHashes = new HashSet<>();
+    /** A filter of the hash codes of those keys, which saves computing the digest of most other keys. */
+    private final BitSet keyHashes = new BitSet();
+
+    private final RecordReader keyReader = new RecordReader();
 
     private final Map<Long, Long> predecessorByKey = new HashMap<>();
     private final CompletableFuture<Void> scanned = new CompletableFuture<>();
@@ -94,13 +97,15 @@ final class UrgentScan {
             BacklogSummary summary,
             int priority,
             long[] cursors,
-            int countMax) {
+            int countMax,
+            boolean ignoresKeyed) {
         this.context = context;
         this.topic = topic;
         this.backlog = backlog;
         this.partition = backlog.id().partition();
         this.priority = priority;
         this.countMax = countMax;
+        this.ignoresKeyed = ignoresKeyed;
         this.next = summary.next();
         this.end = next + context.intake().unread(backlog.id(), next);
         this.ranges = context.state().priorities(topic, partition);
@@ -201,7 +206,9 @@ final class UrgentScan {
             recordsScanned++;
             int size = each.encoded().remaining();
             Optional<Record> record = backlog.hasRead(each.offset()) ? Optional.empty() : records.decodeLazily(each);
-            int found = record.map(Priority::of).orElse(Priority.NONE);
+            int found = record.filter(message -> !ignoresKeyed || message.key().isEmpty())
+                    .map(Priority::of)
+                    .orElse(Priority.NONE);
             if (found >= priority) {
                 addCandidate(each.offset(), Stored.of(record.orElseThrow(), size, batch.appendTimeMillis()));
             }
@@ -231,7 +238,7 @@ final class UrgentScan {
             Arrival arrival = Intake.arrival(topic, offset, message, digest);
             candidates.put(offset, arrival);
             if (key.isPresent()) {
-                keyHashes.add(key.get().hashCode());
+                keyHashes.set(filterBit(key.get()));
                 byKey.computeIfAbsent(arrival.key(), first -> new TreeSet<>()).add(offset);
             }
         }
@@ -261,12 +268,11 @@ final class UrgentScan {
 
     private void checkKey(OffsetRecord record) {
         recordsScanned++;
-        Optional<ByteBuffer> key =
-                RecordCodec.isRecord(record.encoded()) ? RecordCodec.key(record.encoded()) : Optional.empty();
-        if (key.isEmpty() || !keyHashes.contains(key.get().hashCode()) || candidates.containsKey(record.offset())) {
+        ByteBuffer key = keyOf(record);
+        if (key == null || !keyHashes.get(filterBit(key)) || candidates.containsKey(record.offset())) {
             return;
         }
-        long keyDigest = Intake.digestOf(key.get(), digest);
+        long keyDigest = Intake.digestOf(key, digest);
         if (!byKey.containsKey(keyDigest)) {
             return;
         }
@@ -275,6 +281,19 @@ final class UrgentScan {
         } else {
             passOver(keyDigest, record.offset());
         }
+    }
+
+    /** Returns null if the record has no key, or is malformed and so will never be delivered. */
+    private ByteBuffer keyOf(OffsetRecord record) {
+        try {
+            return keyReader.read(record.encoded()).key();
+        } catch (InvalidBatchException e) {
+            return null;
+        }
+    }
+
+    private static int filterBit(ByteBuffer key) {
+        return (key.hashCode() * 0x9E3779B9) >>> 16;
     }
 
     /** Drops the candidates with a key that lie after an offset. */

@@ -36,10 +36,10 @@ final class JournaledBatches {
 
     private final StateImage image;
 
-    private final DeduplicationIds appliedIds = new DeduplicationIds();
+    private final DeduplicationIds appliedIds = new DeduplicationIds(any -> Optional.empty());
 
     /** The deduplication ids in the commands so far. Their offsets are unknown. */
-    private final DeduplicationIds journaledIds = new DeduplicationIds();
+    private final DeduplicationIds journaledIds = new DeduplicationIds(any -> Optional.empty());
 
     /** @param image the state after the applied commands */
     JournaledBatches(StateImage image) {

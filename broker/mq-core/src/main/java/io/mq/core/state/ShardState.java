@@ -76,7 +76,7 @@ public final class ShardState implements StateMachine {
     private final Backlogs backlogs;
     private final DelayIndexes delayIndexes;
     private final PriorityIndex priorities = new PriorityIndex();
-    private final DeduplicationIds deduplicationIds = new DeduplicationIds();
+    private final DeduplicationIds deduplicationIds;
     private final Compactions compactions;
     private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
@@ -102,6 +102,7 @@ public final class ShardState implements StateMachine {
         groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
+        deduplicationIds = new DeduplicationIds(catalog::find);
         kafkaGroups = new KafkaGroupState(level, logs, offsets, backlogs);
         compactions = new Compactions(catalog, logs);
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);

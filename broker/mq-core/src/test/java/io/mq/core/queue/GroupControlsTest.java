@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
@@ -35,6 +36,10 @@ class GroupControlsTest extends QueueFixture {
     }
 
     private void join(String topic) {
+        join(topic, delivered);
+    }
+
+    private void join(String topic, Queue<LeasedBatch> inbox) {
         Worker worker = new Worker() {
             @Override
             public int availableCredit() {
@@ -43,7 +48,7 @@ class GroupControlsTest extends QueueFixture {
 
             @Override
             public void take(LeasedBatch batch) {
-                delivered.add(batch);
+                inbox.add(batch);
             }
 
             @Override
@@ -122,6 +127,21 @@ class GroupControlsTest extends QueueFixture {
         assertThat(receive("more", GROUP, 10)).isEmpty();
         settle(held, Action.NACK);
         assertThat(receive("more", GROUP, 10)).hasSize(2);
+    }
+
+    @Test
+    void frozenWorkerDoesNotCollectAllPermits() {
+        limit(0, 3);
+        join(TOPIC, new LinkedBlockingQueue<>());
+        join(TOPIC);
+        assertThat(receive(1)).isEmpty();
+        publish(100, i -> record("m"));
+
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            Optional.ofNullable(delivered.poll())
+                    .ifPresent(batch -> settle(batch.open().join(), Action.ACK));
+            return statistics().count(DeliveryState.DONE) >= 20;
+        });
     }
 
     @Test

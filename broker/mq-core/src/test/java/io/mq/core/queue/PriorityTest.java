@@ -132,6 +132,23 @@ class PriorityTest extends QueueFixture {
     }
 
     @Test
+    void messageThatTwoSearchesFindIsDeliveredOnce() {
+        Record ordinary = record("");
+        IntStream.range(0, 10).forEach(batch -> publish(100_000, i -> ordinary));
+        publish(at(9, record("k", "keyed")), at(9, record("keyless")));
+        // Every search now seems to be slow, which starts a second one for the messages without keys.
+        fixture.passNanoTimeOnEachReading(Duration.ofMillis(10));
+
+        List<String> urgent = new ArrayList<>();
+        while (urgent.size() < 2) {
+            process(1).stream().filter(text -> !text.isEmpty()).forEach(urgent::add);
+        }
+
+        assertThat(urgent).containsExactlyInAnyOrder("keyless", "keyed");
+        assertThat(process(10)).doesNotContain("keyless");
+    }
+
+    @Test
     void keysStayInOrderWhateverTheirPriorities() {
         Random random = new Random(2);
         publish(BACKLOG, i -> {

@@ -102,8 +102,11 @@ public final class Deduplicator {
             full.add(topic.name());
             throw metadata.refusal(
                     Reason.LIMIT_REACHED,
-                    "deduplication ids may use half of the share, and those of one topic 3/8. Topic '%s' has %d; retry when some have expired, shorten the deduplication_window"
-                            .formatted(topic.name(), countOf(topic)));
+                    "deduplication ids may use half of the share, and those of one topic 3/8. Topic '%s' has %d of %d ids; retry when some have expired, shorten the deduplication_window of the topics with the most (metric mq_topic_deduplication_ids)"
+                            .formatted(
+                                    topic.name(),
+                                    countOf(topic),
+                                    sum(DeduplicationIds::heapBytes) / DeduplicationIds.ID_HEAP_BYTES));
         }
     }
 

@@ -8,6 +8,7 @@ import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,13 +42,19 @@ public final class DeduplicationIds implements StatePart {
             .readAs(row -> new Key(row.nextInt(), row.nextLong()), row -> ByteBuffer.wrap(row.nextBytes()));
 
     /** An id's entry and cells, and the copy of the entry while a snapshot is taken. */
-    public static final int ID_HEAP_BYTES = 88;
+    public static final int ID_HEAP_BYTES = 96;
 
     public record Key(int topicId, long number) {}
 
     private final Map<Integer, TopicIds> byTopic = new ConcurrentHashMap<>();
     private final Set<Key> changed = new HashSet<>();
     private final AtomicLong size = new AtomicLong();
+    private final IntFunction<Optional<Topic>> topics;
+
+    /** @param topics finds a topic by its id; needed only to expire ids */
+    public DeduplicationIds(IntFunction<Optional<Topic>> topics) {
+        this.topics = topics;
+    }
 
     /** Returns an id's entry if its window is open. */
     public Optional<RememberedId> find(int topicId, DeduplicationId id, long now) {
@@ -77,7 +85,18 @@ public final class DeduplicationIds implements StatePart {
     }
 
     public boolean hasExpiredPages(long now) {
-        return byTopic.values().stream().anyMatch(ids -> !ids.expiredPages(now).isEmpty());
+        return byTopic.entrySet().stream()
+                .anyMatch(each -> !each.getValue()
+                        .expiredPages(now, windowMillis(each.getKey()))
+                        .isEmpty());
+    }
+
+    private long windowMillis(int topicId) {
+        return topics.apply(topicId)
+                .map(topic -> TopicSetting.DEDUPLICATION_WINDOW
+                        .valueIn(topic.config())
+                        .toMillis())
+                .orElse(0L);
     }
 
     @Override
@@ -91,7 +110,7 @@ public final class DeduplicationIds implements StatePart {
 
     private int expire(int topicId, long now) {
         TopicIds ids = byTopic.get(topicId);
-        List<Long> expired = ids.expiredPages(now);
+        List<Long> expired = ids.expiredPages(now, windowMillis(topicId));
         int before = ids.size();
         ids.remove(expired);
         size.addAndGet(ids.size() - before);

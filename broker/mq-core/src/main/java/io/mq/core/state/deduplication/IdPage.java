@@ -15,14 +15,15 @@ import java.util.Arrays;
  * <tr><td>0</td><td>16</td><td>the id</td></tr>
  * <tr><td>16</td><td>4</td><td>the partition or side log</td></tr>
  * <tr><td>20</td><td>8</td><td>the offset</td></tr>
- * <tr><td>28</td><td>8</td><td>the end of the window</td></tr>
+ * <tr><td>28</td><td>8</td><td>the append time</td></tr>
+ * <tr><td>36</td><td>4</td><td>the window in milliseconds</td></tr>
  * </table>
  */
 @SuppressWarnings("ByteBufferBackingArray") // A page spans its whole array.
 final class IdPage {
     static final int ENTRIES_MAX = 512;
 
-    private static final int ENTRY_BYTES = 36;
+    private static final int ENTRY_BYTES = 40;
 
     private final int topicId;
 
@@ -31,6 +32,7 @@ final class IdPage {
 
     private int size;
     private long expiresAt = Long.MIN_VALUE;
+    private long lastAppendedAt = Long.MIN_VALUE;
 
     IdPage(int topicId) {
         this(topicId, ByteBuffer.allocate(0));
@@ -40,7 +42,7 @@ final class IdPage {
         this.topicId = topicId;
         this.entries = ByteBuffer.wrap(stored.array());
         for (; size < entries.capacity() / ENTRY_BYTES; size++) {
-            expiresAt = Math.max(expiresAt, get(size).expiresAt());
+            cover(get(size));
         }
     }
 
@@ -48,9 +50,9 @@ final class IdPage {
         return size;
     }
 
-    /** Returns the end of the last window. */
-    long expiresAt() {
-        return expiresAt;
+    /** Returns the end of the last window, which is earlier if the topic's window has been shortened since. */
+    long expiresAt(long windowMillis) {
+        return Math.min(expiresAt, lastAppendedAt + windowMillis);
     }
 
     /** A page closes when its first id expires, because a trickle of new ids would otherwise keep it in memory. */
@@ -67,7 +69,8 @@ final class IdPage {
         return new RememberedId(
                 new DeduplicationId(entries.getLong(at), hashAt(index)),
                 new Place(new PartitionId(topicId, entries.getInt(at + 16)), entries.getLong(at + 20)),
-                entries.getLong(at + 28));
+                entries.getLong(at + 28),
+                entries.getLong(at + 28) + entries.getInt(at + 36));
     }
 
     void add(RememberedId entry) {
@@ -79,8 +82,14 @@ final class IdPage {
                 .putLong(entry.id().low())
                 .putInt(entry.place().log().partition())
                 .putLong(entry.place().offset())
-                .putLong(entry.expiresAt());
+                .putLong(entry.appendedAt())
+                .putInt(Math.toIntExact(entry.expiresAt() - entry.appendedAt()));
+        cover(entry);
+    }
+
+    private void cover(RememberedId entry) {
         expiresAt = Math.max(expiresAt, entry.expiresAt());
+        lastAppendedAt = Math.max(lastAppendedAt, entry.appendedAt());
     }
 
     ByteBuffer toStored() {

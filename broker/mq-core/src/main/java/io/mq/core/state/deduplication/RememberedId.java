@@ -8,8 +8,8 @@ import io.mq.core.message.Place;
  *
  * @param expiresAt the end of the window, in milliseconds since the Unix epoch
  */
-public record RememberedId(DeduplicationId id, Place place, long expiresAt) {
+public record RememberedId(DeduplicationId id, Place place, long appendedAt, long expiresAt) {
     public static RememberedId of(DeduplicationId.Windowed id, Place place, long appendedAt) {
-        return new RememberedId(id.id(), place, appendedAt + id.windowMillis());
+        return new RememberedId(id.id(), place, appendedAt, appendedAt + id.windowMillis());
     }
 }

@@ -97,9 +97,9 @@ final class TopicIds {
         });
     }
 
-    synchronized List<Long> expiredPages(long now) {
+    synchronized List<Long> expiredPages(long now, long windowMillis) {
         return pages.entrySet().stream()
-                .filter(page -> page.getValue().expiresAt() <= now)
+                .filter(page -> page.getValue().expiresAt(windowMillis) <= now)
                 .map(Map.Entry::getKey)
                 .toList();
     }

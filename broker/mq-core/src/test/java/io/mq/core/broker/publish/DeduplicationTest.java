@@ -16,6 +16,7 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,6 +138,19 @@ class DeduplicationTest {
         }
 
         assertThat(topic().messages()).isEqualTo(20);
+    }
+
+    @Test
+    void shorterWindowFreesTheOlderIds() {
+        publish("t", "a");
+        fixture.passTime(Duration.ofMinutes(1));
+
+        fixture.broker()
+                .topics()
+                .alter("t", 0, TopicConfig.DEFAULTS.with(TopicSetting.DEDUPLICATION_WINDOW, Duration.ofMinutes(1)))
+                .join();
+
+        await().until(() -> fixture.broker().publisher().deduplicator().countOf(topic().topic()) == 0);
     }
 
     @Test

@@ -27,11 +27,11 @@ class TopicIdsTest {
             assertThat(ids.find(id, now)).isEqualTo(expected);
             if (expected.isEmpty()) {
                 long window = now / 5000 % 2 == 0 ? 4000 : 1;
-                model.put(id, new RememberedId(id, new Place(new PartitionId(1, 2), now), now + window));
+                model.put(id, new RememberedId(id, new Place(new PartitionId(1, 2), now), now, now + window));
                 ids.add(model.get(id), now);
             }
             if (now % 100 == 0) {
-                ids.remove(ids.expiredPages(now + 1));
+                ids.remove(ids.expiredPages(now + 1, 4000));
             }
         });
         assertThat(ids.size()).isLessThan(IdPage.ENTRIES_MAX);
@@ -41,14 +41,14 @@ class TopicIdsTest {
     void idOfALostMessageIsForgotten() {
         IdPage page = new IdPage(1);
         LongStream.of(1, 2)
-                .forEach(n ->
-                        page.add(new RememberedId(new DeduplicationId(n, n), new Place(new PartitionId(1, 0), n), 9)));
+                .forEach(n -> page.add(
+                        new RememberedId(new DeduplicationId(n, n), new Place(new PartitionId(1, 0), n), 0, 9)));
         Map<DeduplicationIds.Key, ByteBuffer> rows =
                 new HashMap<>(Map.of(new DeduplicationIds.Key(1, 0), page.toStored()));
 
         DeduplicationIds.forgetLost(rows, place -> place.offset() == 1);
 
-        DeduplicationIds ids = new DeduplicationIds();
+        DeduplicationIds ids = new DeduplicationIds(any -> Optional.empty());
         ids.load(StateImage.EMPTY.with(DeduplicationIds.PAGES, rows));
         assertThat(ids.find(1, new DeduplicationId(1, 1), 0)).isEmpty();
         assertThat(ids.find(1, new DeduplicationId(2, 2), 0)).contains(page.get(1));
