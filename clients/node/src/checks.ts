@@ -1,21 +1,28 @@
 // Checks for callers without TypeScript, and for what types cannot express.
 
+import { inspect, types } from 'node:util';
+
 /** A longer timer would fire at once. */
 export const TIMER_MILLIS_MAX = 2 ** 31 - 1;
 
 export function checkInteger(name: string, value: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
   if (!Number.isInteger(value) || value < min || value > max) {
     const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-    throw new RangeError(`${name} must be an integer ${range}, but is ${value}`);
+    throw new RangeError(`${name} must be an integer ${range}, but is ${inspect(value)}`);
   }
   return value;
 }
 
 export function checkMillis(name: string, value: number): number {
   if (!Number.isFinite(value) || value < 0) {
-    throw new RangeError(`${name} must be a finite number of milliseconds and not negative, but is ${value}`);
+    throw new RangeError(`${name} must be a finite number of milliseconds and not negative, but is ${inspect(value)}`);
   }
   return value;
+}
+
+export function millisOf(name: string, value: Date | undefined): number | undefined {
+  if (value !== undefined && !types.isDate(value)) throw new TypeError(`${name} must be a Date, but is ${inspect(value)}`);
+  return value?.getTime();
 }
 
 export function checkName(name: string, value: unknown): string {

@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { type Handler, type Job, Reject, Retry } from './messages';
 import type { Logger } from './options';
 import * as pb from './proto';
@@ -9,7 +9,9 @@ const REASON_CHARACTERS_MAX = 1000;
 /** Runs the application's handler, and turns its outcome into a settlement. */
 export async function runHandler(handler: Handler, job: Job, logger: Logger): Promise<pb.Settlement> {
   try {
-    await handler(job);
+    if (types.isGeneratorObject(await handler(job))) {
+      throw new TypeError('the handler is a generator, so its code has not run; remove its `*`');
+    }
     return { action: 'ACK' };
   } catch (error) {
     if (error instanceof Reject) return { action: 'REJECT', reason: reason(error.message) };

@@ -85,5 +85,6 @@ export class Retry extends Error {
   constructor(reason: string, delay: number) {
     super(reason);
     this.delay = checkMillis('delay', delay);
+    if (delay > 366 * 86_400_000) throw new RangeError(`delay must be at most 366 days, but is ${delay} ms`);
   }
 }

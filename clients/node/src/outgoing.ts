@@ -1,5 +1,5 @@
 // Validates and encodes messages and batches. See docs/reference/batches.md.
-import { checkInteger, checkName, checkNoOthers } from './checks';
+import { checkInteger, checkName, checkNoOthers, millisOf } from './checks';
 import { crc32c } from './hashes';
 import type { Payload, Published } from './messages';
 import type { PublishOptions } from './options';
@@ -59,7 +59,7 @@ export class Outgoing {
       key: this.key,
       headers: this.headers,
       delay: pb.fromMillis('delay', delay),
-      deliverAt: pb.fromMillis('deliverAt', deliverAt?.getTime()),
+      deliverAt: pb.fromMillis('deliverAt', millisOf('deliverAt', deliverAt)),
       deduplicationId,
     };
   }

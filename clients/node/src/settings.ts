@@ -30,7 +30,7 @@ export function groupSettings(settings: GroupSettings): pb.GroupSettings {
     backoffMax: pb.fromMillis('backoffMax', backoffMax),
     maxAttempts: integer('maxAttempts', maxAttempts),
     brakePercent: integer('brakePercent', brakePercent),
-    concurrencyLimit: integer('concurrencyLimit', concurrencyLimit),
+    concurrencyLimit: concurrencyLimit === undefined ? undefined : checkInteger('concurrencyLimit', concurrencyLimit, 0, 1e6),
     filter,
     afterLastAttempt,
     rateLimit,

@@ -38,6 +38,8 @@ class HandlerRunner:
             result = self._handler(job) if self._is_async else await self._call_on_thread(job)
             if inspect.isawaitable(result):
                 await result
+            elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+                raise TypeError("the handler is a generator, so its code has not run; remove its `yield`")
         except Reject as error:
             return pb.Settlement(action=pb.Settlement.REJECT, reason=_reason(error))
         except Retry as error:

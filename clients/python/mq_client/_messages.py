@@ -59,3 +59,5 @@ class Retry(Exception):
     def __init__(self, reason: str, delay: Seconds) -> None:
         super().__init__(reason)
         self.delay = seconds("delay", delay)
+        if self.delay > 366 * 86_400:
+            raise ValueError(f"delay must be at most 366 days, but is {delay!r}")

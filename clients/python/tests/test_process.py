@@ -75,3 +75,11 @@ class ProcessTest(unittest.TestCase):
             with self.assertLogs("mq_client"):
                 settlement = asyncio.run(HandlerRunner(AsyncMock(side_effect=error)).run(Job(pb.Message())))
             self.assertEqual(settlement.action, pb.Settlement.NACK)
+
+    def test_generator_is_not_acked(self) -> None:
+        def handler(job: Job) -> object:
+            yield job
+
+        with self.assertLogs():
+            settlement = asyncio.run(HandlerRunner(handler).run(Job(pb.Message())))
+        self.assertIn("generator", settlement.reason)
