@@ -171,7 +171,11 @@ final class UrgentScan {
 
     /** Returns the download to wait for. Candidates that were already found do not wait for one. */
     private Optional<SegmentNotCachedException> collect(SegmentLog log) {
-        advanceTo(Math.min(end, ranges.firstAtLeast(priority, Math.max(position, log.start()))), priority - 1);
+        Arrays.setAll(
+                cursors,
+                each -> Math.max(
+                        cursors[each], Math.min(end, ranges.firstAtLeast(each, Math.max(cursors[each], log.start())))));
+        position = cursors[priority];
         if (position < end) {
             ReadResult<LogSlice> read = read(log);
             if (read.isDownloading() && candidates.isEmpty()) {
@@ -212,7 +216,7 @@ final class UrgentScan {
             if (found >= priority) {
                 addCandidate(each.offset(), Stored.of(record.orElseThrow(), size, batch.appendTimeMillis()));
             }
-            advanceTo(each.offset() + 1, Math.min(found, priority - 1));
+            advanceTo(each.offset() + 1, found >= priority ? Priority.NONE : found);
             if (candidates.size() == countMax) {
                 return;
             }
@@ -256,17 +260,18 @@ final class UrgentScan {
                 ? Optional.empty()
                 : read(log).unlessDamaged();
         if (slice.isEmpty()) {
-            List.copyOf(byKey.keySet()).forEach(key -> passOver(key, position));
+            List.copyOf(byKey.keySet()).forEach(key -> passOver(key, position, Priority.NONE));
             position = Long.MAX_VALUE;
             return;
         }
         for (RecordBatch batch : slice.get().batches()) {
-            BatchRecords.of(topic, partition, batch).from(position).forEach(this::checkKey);
+            BatchRecords records = BatchRecords.of(topic, partition, batch);
+            records.from(position).forEach(record -> checkKey(records, record));
             position = batch.nextOffset();
         }
     }
 
-    private void checkKey(OffsetRecord record) {
+    private void checkKey(BatchRecords records, OffsetRecord record) {
         recordsScanned++;
         ByteBuffer key = keyOf(record);
         if (key == null || !keyHashes.get(filterBit(key)) || candidates.containsKey(record.offset())) {
@@ -279,7 +284,10 @@ final class UrgentScan {
         if (backlog.hasRead(record.offset())) {
             predecessorByKey.put(keyDigest, record.offset());
         } else {
-            passOver(keyDigest, record.offset());
+            passOver(
+                    keyDigest,
+                    record.offset(),
+                    records.decodeLazily(record).map(Priority::of).orElse(Priority.NONE));
         }
     }
 
@@ -296,11 +304,14 @@ final class UrgentScan {
         return (key.hashCode() * 0x9E3779B9) >>> 16;
     }
 
-    /** Drops the candidates with a key that lie after an offset. */
-    private void passOver(long key, long after) {
+    /** Drops the candidates with a key that lie after an offset. The scan that admits their blocker finds them again. */
+    private void passOver(long key, long after, int blockerPriority) {
         NavigableSet<Long> offsets = byKey.get(key);
         while (!offsets.isEmpty() && offsets.last() > after) {
             firstPassedOver = Math.min(firstPassedOver, offsets.last());
+            for (int lower = Math.min(blockerPriority, priority - 1); lower >= 0; lower--) {
+                cursors[lower] = Math.min(cursors[lower], offsets.last());
+            }
             candidates.remove(offsets.pollLast());
         }
         if (offsets.isEmpty()) {
