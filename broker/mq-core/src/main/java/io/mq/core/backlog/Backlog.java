@@ -473,6 +473,11 @@ public final class Backlog {
 
     /** Returns whether the message at an offset is in the backlog, or has left it. */
     public synchronized boolean hasRead(long offset) {
+        return hasReadUnderLock(offset);
+    }
+
+    /** For callers that hold the lock, and ask for every message. */
+    boolean hasReadUnderLock(long offset) {
         return offset < next || early.contains(offset);
     }
 

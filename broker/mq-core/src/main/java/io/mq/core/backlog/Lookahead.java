@@ -41,7 +41,7 @@ public final class Lookahead {
         this.revivals = order.revived().end();
         this.seeks = backlog.seeks();
         for (Arrival each : admission.arrivals()) {
-            if (!backlog.hasRead(each.offset()) && each.offset() < end && !each.isUnreadable()) {
+            if (!backlog.hasReadUnderLock(each.offset()) && each.offset() < end && !each.isUnreadable()) {
                 arrivals.put(each.offset(), new Slot(each.offset(), each.key(), each.appendedAt(), each.bytes()));
             }
         }
@@ -106,7 +106,7 @@ public final class Lookahead {
     /** Caches a digest of the message's headers on this node, so that later consumers need not read the record. */
     public void remember(long offset, int headerDigest) {
         synchronized (backlog) {
-            Slot slot = backlog.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
+            Slot slot = backlog.hasReadUnderLock(offset) ? slots.find(offset) : arrivals.get(offset);
             // After a revival or a seek, the caller may have read another version of an edited message.
             if (slot != null && order.revived().end() == revivals && backlog.seeks() == seeks) {
                 slot.headerDigest = headerDigest;
@@ -134,7 +134,9 @@ public final class Lookahead {
         synchronized (backlog) {
             Map<Long, Slot> unread = arrivals.tailMap(backlog.next());
             // A priority search may have admitted some of them meanwhile.
-            unread.keySet().removeIf(backlog::hasRead);
+            if (backlog.countRead() > backlog.next()) {
+                unread.keySet().removeIf(backlog::hasReadUnderLock);
+            }
             task.accept(new MessageChooser(backlog, slots, order, unread));
         }
     }

@@ -171,7 +171,7 @@ public final class MessageChooser {
     }
 
     private Slot find(long offset) {
-        return backlog.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
+        return backlog.hasReadUnderLock(offset) ? slots.find(offset) : arrivals.get(offset);
     }
 
     /** Advances through the matches and the ready messages alternately, so that it skips long runs of either. */
@@ -185,7 +185,7 @@ public final class MessageChooser {
                 if (!taken.contains(slot) && (slot.key == Slot.NO_KEY || mayStartKey.test(readyKey(slot)))) {
                     return position;
                 }
-            } else if (slot == null && backlog.hasRead(offset)) {
+            } else if (slot == null && backlog.hasReadUnderLock(offset)) {
                 matches.removeAt(position);
             } else if (offset < next) {
                 Slot ready = slots.next(Status.READY, offset);
@@ -206,7 +206,7 @@ public final class MessageChooser {
 
     /** Returns the next message with the same key if it is blocked, and otherwise null. */
     private Slot successorOf(Slot slot) {
-        Slot successor = slot.nextOfKey == null && backlog.hasRead(slot.offset)
+        Slot successor = slot.nextOfKey == null && backlog.hasReadUnderLock(slot.offset)
                 ? firstArrivalByKey.get(slot.key)
                 : slot.nextOfKey;
         return successor != null && successor.status == Status.BLOCKED ? successor : null;

@@ -1,5 +1,6 @@
 package io.mq.core.queue;
 
+import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.message.Topic;
@@ -31,8 +32,12 @@ final class PrioritySearches {
             return PrioritySearch.Unread.NONE;
         }
         PrioritySearch search = byBacklog.get(backlog);
-        return (search == null ? newSearch(backlog) : search)
-                .unread(topic, from, context.intake().earlyCapacity(summary) > 0);
+        boolean hasRoom = context.intake().earlyCapacity(summary) > 0;
+        if (search == null
+                && context.state().priorities(topic, backlog.id().partition()).isEmpty()) {
+            return new PrioritySearch.Unread(Priority.DEFAULT, hasRoom ? Priority.DEFAULT : Priority.NONE);
+        }
+        return (search == null ? newSearch(backlog) : search).unread(topic, from, hasRoom);
     }
 
     PrioritySearch of(Backlog backlog) {
