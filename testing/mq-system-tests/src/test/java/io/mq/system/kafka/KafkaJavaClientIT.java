@@ -23,7 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -96,7 +96,10 @@ class KafkaJavaClientIT extends WithKafka {
         }
 
         SharedServer.running().kill();
-        Future<RecordMetadata> during = producer.send(new ProducerRecord<>(name, "during"));
+        // If the producer has already dropped its metadata, send() blocks until the server is back.
+        FutureTask<RecordMetadata> during = new FutureTask<>(
+                () -> producer.send(new ProducerRecord<>(name, "during")).get());
+        new Thread(during).start();
         SharedServer.running();
 
         assertThat(during.get().offset()).isOne();
