@@ -2,9 +2,8 @@ package io.mq.core.access;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -85,12 +84,8 @@ public record AccessToken(
     }
 
     public static String hash(String secret) {
-        try {
-            byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(bytes));
     }
 
     public boolean hasExpired(Instant now) {

@@ -1,10 +1,10 @@
 package io.mq.core.encryption;
 
+import io.mq.core.message.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
 /** A master key whose secret comes from the node's configuration and is held in memory. */
@@ -19,14 +19,10 @@ final class SecretMasterKey implements MasterKey {
     }
 
     private static long idOf(byte[] secret) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update("mq master key".getBytes(StandardCharsets.UTF_8));
-            // The id must not be 0, which means "no key".
-            return Math.max(1, ByteBuffer.wrap(digest.digest(secret)).getLong() & Long.MAX_VALUE);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM does not support SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update("mq master key".getBytes(StandardCharsets.UTF_8));
+        // The id must not be 0, which means "no key".
+        return Math.max(1, ByteBuffer.wrap(digest.digest(secret)).getLong() & Long.MAX_VALUE);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.mq.core.session;
 
+import io.mq.core.message.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -84,12 +84,8 @@ final class VerifiedHeaderCache {
     }
 
     private ByteBuffer hash(String header) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(key);
-            return ByteBuffer.wrap(digest.digest(header.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(key);
+        return ByteBuffer.wrap(digest.digest(header.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -199,7 +199,7 @@ final class TransactionHandlers {
         }
         part.id()
                 .ifPresent(id ->
-                        state.deduplicationIds().add(RememberedId.of(id, new Place(part.log(), baseOffset), now), now));
+                        state.deduplicationIds().add(RememberedId.of(id, new Place(part.log(), baseOffset), now)));
         return new CommittedBatch(part.log(), baseOffset, batch.count(), batch.sizeInBytes());
     }
 

@@ -61,16 +61,11 @@ public final class DeduplicationIds implements StatePart {
         return Optional.ofNullable(byTopic.get(topicId)).flatMap(ids -> ids.find(id, now));
     }
 
-    /** Adds an id during an offline recovery. */
+    /** Outside a command, only an offline recovery may call this. */
     public void add(RememberedId entry) {
-        add(entry, Long.MIN_VALUE);
-    }
-
-    /** @param now the append time of the id's message */
-    public void add(RememberedId entry, long now) {
         int topicId = entry.place().log().topicId();
         TopicIds ids = byTopic.computeIfAbsent(topicId, first -> new TopicIds(topicId, Map.of()));
-        changed.add(new Key(topicId, ids.add(entry, now)));
+        changed.add(new Key(topicId, ids.add(entry)));
         size.incrementAndGet();
     }
 

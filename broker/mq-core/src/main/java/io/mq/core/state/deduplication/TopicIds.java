@@ -63,11 +63,11 @@ final class TopicIds {
     }
 
     /** Returns the number of the page that has changed. */
-    synchronized long add(RememberedId entry, long now) {
+    synchronized long add(RememberedId entry) {
         if (usedCells >= cells.length / 4 * 3) {
             rebuild();
         }
-        if (pages.isEmpty() || pages.lastEntry().getValue().isClosed(now)) {
+        if (pages.isEmpty() || pages.lastEntry().getValue().isClosed(entry.appendedAt())) {
             pages.put(pages.isEmpty() ? 0 : pages.lastKey() + 1, new IdPage(topicId));
         }
         long number = pages.lastKey();

@@ -28,7 +28,7 @@ class TopicIdsTest {
             if (expected.isEmpty()) {
                 long window = now / 5000 % 2 == 0 ? 4000 : 1;
                 model.put(id, new RememberedId(id, new Place(new PartitionId(1, 2), now), now, now + window));
-                ids.add(model.get(id), now);
+                ids.add(model.get(id));
             }
             if (now % 100 == 0) {
                 ids.remove(ids.expiredPages(now + 1, 4000));
