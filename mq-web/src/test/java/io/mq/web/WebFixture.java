@@ -22,6 +22,7 @@ import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.HttpForwarderBean;
 import io.mq.web.forward.LeaderWait;
+import io.mq.web.grizzly.DefaultStatusProbe;
 import io.mq.web.grizzly.ExchangeFilter;
 import io.mq.web.grizzly.MalformedPathProbe;
 import io.mq.web.grizzly.PublishShortcut;
@@ -172,7 +173,7 @@ public final class WebFixture implements AutoCloseable {
         server.getServerConfiguration()
                 .getMonitoringConfig()
                 .getWebServerConfig()
-                .addProbes(new MalformedPathProbe(), new SendBufferProbe());
+                .addProbes(new DefaultStatusProbe(), new MalformedPathProbe(), new SendBufferProbe());
         server.start();
         // Use a long timeout, so that requests wait until the test elects a leader.
         leaderWait = new LeaderWait(broker, Duration.ofMinutes(10));

@@ -66,6 +66,8 @@ public class FrontFilter extends HttpFilter {
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse bare, FilterChain chain)
             throws IOException, ServletException {
+        // Undoes the status from DefaultStatusProbe.
+        bare.setStatus(HttpServletResponse.SC_OK);
         HttpServletResponse response = SecurityHeaders.applyTo(request, bare);
         HttpServletRequest readable;
         try {

@@ -44,7 +44,10 @@ public final class ListenerHooks implements HttpMXBean {
         exchanges = ExchangeFilter.install(
                 PayaraListener.transport(), memory, configuration, tls, authenticator, leaderWait, shortcut);
         probes = new HttpServerProbe[] {
-            new MalformedPathProbe(), new SendBufferProbe(), exchanges.adoptingOlderConnections()
+            new DefaultStatusProbe(),
+            new MalformedPathProbe(),
+            new SendBufferProbe(),
+            exchanges.adoptingOlderConnections()
         };
         PayaraListener.filters().forEach(filter -> filter.getMonitoringConfig().addProbes(probes));
         tls.server().ifPresent(ListenerHooks::secure);

@@ -20,6 +20,12 @@ public final class MalformedPathProbe extends HttpServerProbe.Adapter {
     /** The first dot of a name such as {@code ...} or {@code a/../b}, which Payara would take for path syntax. */
     private static final Pattern DOT_IN_NAME = Pattern.compile("\\.(?:(?<=/\\.)(?=\\.\\.|\\.?%2[Ff])|(?<=%2[Ff]\\.))");
 
+    /**
+     * The first dot of a final {@code .} or {@code ..}. Grizzly would append a slash in place, which overflows its
+     * buffer unless an earlier request with a longer path has enlarged it.
+     */
+    private static final Pattern FINAL_DOTS = Pattern.compile("(?i)(/|%2F)(?:\\.|%2E)(?=(?:\\.|%2E)?\\z)");
+
     @Override
     @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
     public void onRequestReceiveEvent(HttpServerFilter filter, Connection connection, Request request) {
@@ -27,6 +33,7 @@ public final class MalformedPathProbe extends HttpServerProbe.Adapter {
         String sent = path.getURI();
         String readable = BARE.matcher(sent.replace("\\", "%5C")).replaceAll("%25");
         readable = DOT_IN_NAME.matcher(readable).replaceAll("%252E");
+        readable = FINAL_DOTS.matcher(readable).replaceFirst("$1%252E");
         if (!readable.equals(sent) && !OtherApplications.serve(sent)) {
             path.setURI(readable);
         }

@@ -81,6 +81,18 @@ class RestRequestsIT extends RequestsContract {
         assertThat(response.body()).contains("mq_checkpoint_age_seconds");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/.", "/..", "/.%2E", "%5C/%2E%2E"})
+    void pathThatEndsInDotsReachesTheApi(String end) throws IOException {
+        // Grizzly reuses its path buffers. Each path is longer than the previous one, so that it fills its buffer.
+        for (int length = 2000; length < 2020; length++) {
+            Answer response = http.send("DELETE", "/api/v1/" + "a".repeat(length) + end, NO_BODY);
+
+            assertThat(response.status()).as(response.body()).isEqualTo(404);
+            assertThat(response.body()).contains("NOT_FOUND");
+        }
+    }
+
     @Test
     void unescapedUtf8InQueryIsPreserved() throws IOException {
         http.send(

@@ -44,6 +44,15 @@ final class Api {
 
     private static JsonObject succeeded(HttpResponse<String> response) {
         assertThat(response.statusCode()).as("%s", response.body()).isBetween(200, 299);
+        if (response.statusCode() != 204) {
+            assertThat(response.body())
+                    .as(
+                            "body of %s, with status %d and headers %s",
+                            response.request(),
+                            response.statusCode(),
+                            response.headers().map())
+                    .isNotEmpty();
+        }
         return JSON.fromJson(response.body(), JsonObject.class);
     }
 
