@@ -9,6 +9,7 @@ import io.mq.bench.groups.ClustersCommand;
 import io.mq.bench.groups.GroupsCommand;
 import io.mq.bench.groups.MembersCommand;
 import io.mq.bench.jms.JmsCommand;
+import io.mq.bench.latency.AllocationCommand;
 import io.mq.bench.latency.LatencyCommand;
 import io.mq.bench.load.ConsumeCommand;
 import io.mq.bench.load.MixedCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.ScopeType;
             CallsCommand.class,
             StreamCommand.class,
             LatencyCommand.class,
+            AllocationCommand.class,
             NeighboursCommand.class,
             ScaleCommand.class,
             SecurityCommand.class,

@@ -42,6 +42,7 @@ class BenchCommandTest {
         "delivery, --rounds, 0",
         "filters, --rounds, 0",
         "calls, --rounds, 0",
+        "allocation, --rate, 0",
         "peers, --cold-runs, 0",
         "peers, --runs, 0"
     })
@@ -60,7 +61,7 @@ class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"delivery, 1", "clusters, 1", "start, 1", "guard, 2"})
+    @CsvSource({"delivery, 1", "jms, 1", "allocation, 1", "clusters, 1", "start, 1", "guard, 2"})
     void missingJarIsRefusedUnderEveryNameOfTheOption(String name, int status, @TempDir Path temporary) {
         for (String option : List.of("--jar", "--beside", "--baseline-jar")) {
             Path jar = temporary.resolve("missing" + option);

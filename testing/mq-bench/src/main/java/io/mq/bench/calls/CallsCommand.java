@@ -11,6 +11,7 @@ import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.Directories;
 import io.mq.bench.server.Endpoint;
+import io.mq.bench.server.HeapAllocation;
 import io.mq.client.MqClient;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -18,6 +19,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Option;
         description = {
             "Publish one message of 100 B per request with h2load, in steps of 5 s.",
             "Compares the first 10 s of new servers with a warm server, and gRPC's Publish with Ping.",
+            "Also reports the start time, the first 2 s after it, and the heap bytes allocated per call.",
             "With --jar, measures that build instead of this one. Takes eight minutes."
         },
         sortOptions = false)
@@ -93,17 +96,27 @@ public final class CallsCommand implements Callable<Integer> {
     private Map<String, Object> measure(Api api) throws IOException, InterruptedException {
         List<Side> sides = api == Api.GRPC ? List.of(Side.values()) : List.of(Side.NEW_SERVER, Side.WARM_SERVER);
         Samples<Side, Step> steps = new Samples<>();
+        Samples<Api, FirstSeconds> starts = new Samples<>();
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             CallLoad load = startServer(cleanup);
+            load.countAllocation(cleanup);
             warmUp(api, load);
-            Rounds.inOrder(rounds, sides).run((round, side) -> steps.add(side, step(api, load, round, side)));
+            Rounds.inOrder(rounds, sides).run((round, side) -> steps.add(side, step(api, load, round, side, starts)));
         }
-        return results(steps);
+        Map<String, Object> results = results(steps);
+        results.put("start_s", starts.summary(api, FirstSeconds::startSeconds).toResults());
+        results.put(
+                "ready_to_load_s",
+                starts.summary(api, FirstSeconds::loadDelaySeconds).toResults());
+        results.put(
+                "first_2s_per_s", starts.summary(api, FirstSeconds::perSecond).toResults());
+        return results;
     }
 
-    private Step step(Api api, CallLoad load, int round, Side side) throws IOException, InterruptedException {
+    private Step step(Api api, CallLoad load, int round, Side side, Samples<Api, FirstSeconds> starts)
+            throws IOException, InterruptedException {
         return switch (side) {
-            case NEW_SERVER -> report(api + " new server", firstSeconds(api));
+            case NEW_SERVER -> report(api + " new server", firstSeconds(api, starts));
             case WARM_SERVER -> report(api + " round " + round, load.publish(api, STEP_SECONDS));
             case PING -> report("Ping round " + round, load.ping(STEP_SECONDS));
         };
@@ -120,9 +133,9 @@ public final class CallsCommand implements Callable<Integer> {
         }
     }
 
-    private Step firstSeconds(Api api) throws IOException, InterruptedException {
+    private Step firstSeconds(Api api, Samples<Api, FirstSeconds> starts) throws IOException, InterruptedException {
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            return startServer(cleanup).publish(api, FIRST_SECONDS);
+            return startServer(cleanup).publishFirst(api, FIRST_SECONDS, start -> starts.add(api, start));
         }
     }
 
@@ -130,13 +143,15 @@ public final class CallsCommand implements Callable<Integer> {
         Optional<Path> jar = otherBuild.jar();
         Path directory = Files.createTempDirectory("mq-bench");
         cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
-        ServerOptions options = ServerOptions.in(directory).asShipped();
+        ServerOptions options = ServerOptions.in(directory).asShipped().with(HeapAllocation.ON_LOOPBACK);
+        Instant launched = Instant.now();
         ServerProcess server = cleanup.register(
                 () -> ServerProcess.launch(jar.map(options::withJar).orElse(options)));
         server.awaitReady();
+        Instant ready = Instant.now();
         MqClient client = Endpoint.open(server.grpcAddress()).client();
         cleanup.<Closeable>register(() -> client::close);
-        return CallLoad.prepare(server, client, directory);
+        return CallLoad.prepare(server, client, directory, launched, ready);
     }
 
     static Map<String, Object> results(Samples<Side, Step> steps) {
@@ -158,7 +173,15 @@ public final class CallsCommand implements Callable<Integer> {
                         .flatMap(List::stream)
                         .mapToLong(Step::failures)
                         .sum());
+        heapBytes(steps, Side.WARM_SERVER).ifPresent(bytes -> results.put("warm_heap_bytes_per_call", bytes));
+        heapBytes(steps, Side.PING).ifPresent(bytes -> results.put("ping_heap_bytes_per_call", bytes));
         return results;
+    }
+
+    private static Optional<Map<String, Object>> heapBytes(Samples<Side, Step> steps, Side side) {
+        return steps.of(side).stream().anyMatch(step -> step.heapBytes() > 0)
+                ? Optional.of(steps.summary(side, Step::heapBytesPerCall).toResults())
+                : Optional.empty();
     }
 
     private static Map<String, Object> rate(Samples<Side, Step> steps, Side side) {

@@ -73,6 +73,14 @@ record H2load(List<String> arguments, Path output) {
                 directory.resolve("h2load.log"));
     }
 
+    /** Also logs each request, as {@link FirstSeconds#of} expects. */
+    H2load loggingTo(Path log) {
+        return new H2load(
+                Stream.concat(Stream.of("--log-file=" + log), arguments.stream())
+                        .toList(),
+                output);
+    }
+
     Report run(int seconds) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("h2load", "--duration=" + seconds));
         command.addAll(arguments);

@@ -3,6 +3,8 @@ package io.mq.bench.jms;
 import io.mq.bench.compare.Medians;
 import io.mq.bench.compare.Rounds;
 import io.mq.bench.compare.Samples;
+import io.mq.bench.compare.Summary;
+import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.CleanupStack;
@@ -10,11 +12,13 @@ import io.mq.bench.server.ServerMixin;
 import io.mq.jms.MqConnectionFactory;
 import io.mq.jms.MqXAConnectionFactory;
 import jakarta.jms.Session;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
@@ -28,7 +32,8 @@ import picocli.CommandLine.Option;
         description = {
             "Compare mq's Jakarta Messaging provider with Apache Artemis.",
             "Both brokers use fsync. Messages are persistent and have 1 KiB."
-                    + " Results are messages per second, unless their name ends in 'ms'. Takes ten minutes."
+                    + " Results are messages per second, unless their name ends in 'ms'. Takes ten minutes.",
+            "With --jar, measures that server with this build's provider."
         },
         sortOptions = false)
 public final class JmsCommand implements Callable<Integer> {
@@ -100,14 +105,18 @@ public final class JmsCommand implements Callable<Integer> {
     private String artemisOptions = "";
 
     @Mixin
+    private OtherBuildMixin otherBuild;
+
+    @Mixin
     private OutputMixin output;
 
     @Override
     public Integer call() throws Exception {
+        Optional<Path> jar = otherBuild.jar();
         Map<String, Object> results;
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             Provider artemis = Artemis.start(bufferTimeoutNanos, artemisOptions, cleanup);
-            String address = cleanup.register(() -> ServerMixin.start(false, Map.of()))
+            String address = cleanup.register(() -> ServerMixin.start(jar, false, Map.of()))
                     .endpoint()
                     .address();
             String url = Provider.url(address, false, mqOptions);
@@ -137,9 +146,12 @@ public final class JmsCommand implements Callable<Integer> {
         Map<String, Object> results = new LinkedHashMap<>();
         byWorkload.forEach((workload, samples) -> {
             Medians both = samples.medians(mq, artemis, value -> value);
-            results.put(
-                    workload.toString(),
-                    new TreeMap<>(Map.of("mq", both.measured(), "artemis", both.reference(), "ratio", both.ratio())));
+            Map<String, Object> row =
+                    new TreeMap<>(Map.of("mq", both.measured(), "artemis", both.reference(), "ratio", both.ratio()));
+            row.put(
+                    "round_ratios",
+                    Summary.of(samples.ratios(mq, artemis, value -> value)).toResults());
+            results.put(workload.toString(), row);
         });
         return results;
     }

@@ -4,19 +4,22 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.mq.bench.pace.FixedRate;
+import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.server.Endpoint;
+import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
+import io.mq.proto.PingRequest;
 import io.mq.proto.PublishRequest;
-import io.mq.proto.PublishResponse;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -26,12 +29,17 @@ import org.HdrHistogram.Histogram;
  */
 public final class PacedTraffic implements Closeable {
 
+    /** Longer than any stall of a slow disk. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
+
     private final String topic;
     private final int perSecond;
     private final int bytes;
     private final ManagedChannel producer;
     private final ManagedChannel consumer;
     private final MessageQueueServiceStub publisher;
+    private final Acknowledgements responses = new Acknowledgements();
+    private long calls;
 
     /** The histograms of the current measurement, or null between measurements. */
     private volatile Latencies current;
@@ -85,12 +93,30 @@ public final class PacedTraffic implements Closeable {
         return latencies;
     }
 
+    /** Calls Ping instead of Publish, with the same rate, payload size and connection. */
+    void echo(Duration duration) throws IOException {
+        var admin = AdminServiceGrpc.newStub(producer);
+        PingRequest ping = PingRequest.newBuilder()
+                .setPayload(ByteString.copyFrom(new byte[bytes]))
+                .build();
+        pace(duration, due -> admin.ping(ping, new Acknowledged<>(due)));
+    }
+
+    /** Waits until every call has been answered, so that a backlog does not spill into the next measurement. */
+    void awaitResponses() throws IOException, InterruptedException {
+        responses.await(calls, RESPONSE_TIMEOUT);
+    }
+
     private void publish(Duration duration) throws IOException {
+        pace(duration, due -> publisher.publish(message(due), new Acknowledged<>(due)));
+    }
+
+    private void pace(Duration duration, LongConsumer call) throws IOException {
         FixedRate rate = new FixedRate(perSecond);
         long count = rate.countIn(duration);
         for (long i = 0; i < count && failure == null; i++) {
-            long due = rate.awaitNext();
-            publisher.publish(message(due), new Acknowledged(due));
+            call.accept(rate.awaitNext());
+            calls++;
         }
         if (failure != null) {
             throw new IOException("a call failed: " + failure, failure);
@@ -112,6 +138,7 @@ public final class PacedTraffic implements Closeable {
     private void failed(Throwable why) {
         if (!isClosing) {
             failure = why;
+            responses.failed(why);
         }
     }
 
@@ -122,7 +149,7 @@ public final class PacedTraffic implements Closeable {
         consumer.shutdownNow();
     }
 
-    private final class Acknowledged implements StreamObserver<PublishResponse> {
+    private final class Acknowledged<A> implements StreamObserver<A> {
 
         private final long due;
 
@@ -131,7 +158,8 @@ public final class PacedTraffic implements Closeable {
         }
 
         @Override
-        public void onNext(PublishResponse response) {
+        public void onNext(A response) {
+            responses.acknowledged();
             Latencies latencies = current;
             if (latencies != null) {
                 record(latencies.acknowledged(), due);

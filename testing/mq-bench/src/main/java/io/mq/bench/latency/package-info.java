@@ -1,2 +1,2 @@
-/** Measures publish-to-delivery latency at a fixed message rate. */
+/** Measures publish-to-delivery latency, and the server's allocation, at a fixed message rate. */
 package io.mq.bench.latency;

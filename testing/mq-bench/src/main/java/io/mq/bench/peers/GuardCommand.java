@@ -6,7 +6,6 @@ import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.mq.MqPeer;
-import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -96,7 +95,7 @@ public final class GuardCommand implements Callable<Integer> {
                 builds,
                 run.topology(),
                 workloads,
-                new MeasurementBudget(run.measured(1), false),
+                run.budget(1, false),
                 List.of(),
                 run.existingDirectory());
         SettingsReport.print(plan, comments);
@@ -125,7 +124,7 @@ public final class GuardCommand implements Callable<Integer> {
         for (Figure figure : results.figures()) {
             List<Double> ratios = results.ratios(figure, Peers.MQ.name(), MqPeer.BASELINE);
             Verdict verdict = Verdict.of(ratios, figure.isHigherBetter(), tolerance);
-            out.accept("%-30s%6.2f  %s".formatted(figure.label(), Median.of(ratios), verdict));
+            out.accept("%-32s%6.2f  %s".formatted(figure.label(), Median.of(ratios), verdict));
             isWorse |= verdict == Verdict.WORSE;
         }
         out.accept(

@@ -28,6 +28,9 @@ final class JsonLines {
                 line.putAll(medians(outcome.warm(), workload, broker, brokers));
                 line.put("cold", summaries(outcome.cold(), workload, broker, brokers));
                 line.put("warm", summaries(outcome.warm(), workload, broker, brokers));
+                if (outcome.warm().hasDiskRate(workload)) {
+                    line.put("disk", disk(outcome.warm(), Figure.primary(workload), broker));
+                }
                 lines.append(Json.of(line)).append('\n');
             }
         }
@@ -73,6 +76,14 @@ final class JsonLines {
             }
             members.put(figure.key(), summary);
         }
+        return members;
+    }
+
+    private static Map<String, Object> disk(Results results, Figure rate, Peer broker) {
+        Map<String, Object> members = results.summary(rate, Results.DISK).toResults();
+        members.put(
+                "ratio",
+                Summary.of(results.ratios(rate, broker.name(), Results.DISK)).toResults());
         return members;
     }
 

@@ -38,6 +38,8 @@ final class LoadProcess implements Closeable {
                 List.of("--broker", broker.name(), "--addresses", String.join(",", running.addresses())));
         running.pids().forEach(pid -> arguments.add("--pids=" + pid));
         arguments.add("--measured=" + plan.budget().measured());
+        arguments.add("--sustained=" + plan.budget().sustained());
+        arguments.add("--data-dir=" + plan.directory());
         arguments.addAll(plan.tuning());
         if (plan.budget().isQuick()) {
             arguments.add("--quick");

@@ -4,6 +4,7 @@ import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.mq.MqKafkaPeer;
 import io.mq.bench.peers.mq.MqPeer;
+import io.mq.bench.peers.workload.Disk;
 import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Topics;
 import io.mq.bench.peers.workload.Turn;
@@ -12,6 +13,7 @@ import io.mq.bench.process.CpuTime;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -42,6 +44,12 @@ final class PeerLoadCommand implements Callable<Integer> {
     @Option(names = "--measured", required = true)
     private Duration measured;
 
+    @Option(names = "--sustained", required = true)
+    private Duration sustained;
+
+    @Option(names = "--data-dir", required = true)
+    private Path directory;
+
     @Option(names = "--quick")
     private boolean isQuick;
 
@@ -62,12 +70,13 @@ final class PeerLoadCommand implements Callable<Integer> {
                         ? tuning.mqWithKafkaClient()
                         : Peers.find(broker, tuning.peers()).orElseThrow();
         try (BrokerClient client = peer.connect(addresses)) {
-            MeasurementBudget budget = new MeasurementBudget(measured, isQuick);
+            MeasurementBudget budget = new MeasurementBudget(measured, sustained, isQuick);
             Topics topics = new Topics(client);
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ");
-                Turn turn = new Turn(client, topics, budget, new CpuTime(pids), words[0].equals(WARM_UP));
+                Turn turn = new Turn(
+                        client, topics, budget, new CpuTime(pids), new Disk(directory), words[0].equals(WARM_UP));
                 System.out.println(
                         Workload.find(words[1]).orElseThrow().run(turn).toLine());
             }

@@ -18,7 +18,7 @@ import picocli.CommandLine.TypeConversionException;
             "Run the same workloads on mq, Kafka and NATS JetStream, and report mq's ratio to each.",
             "Each broker has one node, or three nodes and three replicas with --cluster.",
             "Reports medians, ranges and server CPU time, both right after the start and warm.",
-            "Needs about six minutes and 2 GB of temporary disk space per broker."
+            "Needs about eight minutes and 2 GB of temporary disk space per broker."
         },
         sortOptions = false)
 public final class PeersCommand extends SideBySideCommand {
@@ -29,7 +29,8 @@ public final class PeersCommand extends SideBySideCommand {
             paramLabel = "WORKLOAD",
             converter = ToWorkload.class,
             description = "Workloads to run: publish-100B, publish-1KiB, consume-100B, consume-1KiB,"
-                    + " unary-publish, e2e-1000, e2e-500. Default: all except e2e-500; with --cluster:"
+                    + " sustained-1KiB, send-100B, unary-publish, e2e-1000, e2e-500, e2e-100000."
+                    + " Default: all except sustained-1KiB and e2e-500; with --cluster:"
                     + " publish-100B, publish-1KiB, e2e-500.")
     private List<Workload> workloads = List.of();
 

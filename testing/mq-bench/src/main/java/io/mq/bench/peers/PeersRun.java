@@ -3,6 +3,7 @@ package io.mq.bench.peers;
 import io.mq.bench.compare.Rounds;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
+import io.mq.bench.peers.workload.Disk;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
 import java.io.IOException;
@@ -42,6 +43,9 @@ final class PeersRun {
     }
 
     static Outcome run(RunPlan plan, Progress progress) throws IOException, InterruptedException {
+        if (plan.hasSustainedLoad()) {
+            new Disk(plan.directory()).requireSpaceFor(plan.budget().sustained());
+        }
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             return new PeersRun(plan, cleanup, progress).run();
         }
@@ -103,6 +107,13 @@ final class PeersRun {
     }
 
     private void warmTurn(int round, Workload workload, Peer broker) throws IOException, InterruptedException {
+        if (workload == Workload.SUSTAINED_1KIB && broker.equals(plan.brokers().get(0))) {
+            progress.show("warm %d of %d, disk".formatted(round, plan.warmRounds()));
+            outcome.warm()
+                    .addDiskRate(new Disk(plan.directory())
+                            .messagesPerSecond(plan.budget().sustained()));
+            contestants.get(broker).settle();
+        }
         String title = "warm %d of %d, %s".formatted(round, plan.warmRounds(), broker.name());
         measure(title, broker, workload, outcome.warm());
         contestants.get(broker).settle();

@@ -3,7 +3,6 @@ package io.mq.bench.peers;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,9 +22,10 @@ public final class QueuesCommand extends SideBySideCommand {
             split = ",",
             paramLabel = "WORKLOAD",
             converter = PeersCommand.ToWorkload.class,
-            description = "Workloads to run: acks-1, acks-10, acks-100, queue-e2e-500. Default: all.")
+            description = "Workloads to run: acks-1, acks-10, acks-100, acks-priority-10, queue-e2e-500."
+                    + " Default: all except acks-priority-10.")
     private List<Workload> workloads =
-            Stream.of(Workload.values()).filter(Workload::needsQueueClient).toList();
+            List.of(Workload.ACKS_1, Workload.ACKS_10, Workload.ACKS_100, Workload.QUEUE_E2E_500);
 
     @Option(
             names = "--peers",

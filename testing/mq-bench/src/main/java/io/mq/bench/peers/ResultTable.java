@@ -5,13 +5,14 @@ import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats the cold and the warm results beside each other broker, and then the memory use. */
 final class ResultTable {
 
-    private static final String LABEL = "%-30s";
+    private static final String LABEL = "%-32s";
     private static final String ROW = LABEL + "%39s%39s%25s%n";
     private static final String CELL = "%16s";
     private static final double BYTES_PER_MB = 1e6;
@@ -25,6 +26,7 @@ final class ResultTable {
                 + tables("warm", outcome.warm(), names)
                 + "Higher rates are better, and lower latency and server CPU time. Ratios are taken in each round.%n"
                         .formatted()
+                + disk(outcome.warm(), names)
                 + memory(outcome.warm(), names);
     }
 
@@ -55,6 +57,25 @@ final class ResultTable {
                     value.apply(mq),
                     peer.map(value).orElse(""),
                     peer.map(ratio).orElse("")));
+        }
+        return table.toString();
+    }
+
+    /** Formats each broker's sustained rate beside the disk's own, if that was measured. */
+    private static String disk(Results results, List<String> names) {
+        if (!results.hasDiskRate(Workload.SUSTAINED_1KIB)) {
+            return "";
+        }
+        Figure rate = Figure.primary(Workload.SUSTAINED_1KIB);
+        StringBuilder table = new StringBuilder(System.lineSeparator());
+        table.append(ROW.formatted("sustained-1KiB, MiB/s", "broker", "disk (1 MiB per fdatasync)", "broker/disk"));
+        DoubleFunction<String> mib = messages -> "%,.0f".formatted(messages / 1024);
+        for (String name : names) {
+            table.append(ROW.formatted(
+                    name,
+                    results.summary(rate, name).format(mib),
+                    results.summary(rate, Results.DISK).format(mib),
+                    Summary.of(results.ratios(rate, name, Results.DISK)).format("%.2f"::formatted)));
         }
         return table.toString();
     }

@@ -14,6 +14,9 @@ import java.util.Set;
 /** Collects the results of all rounds by workload and broker. */
 final class Results {
 
+    /** The name under which the disk's own rate is kept, like that of another broker. */
+    static final String DISK = "disk";
+
     private final Map<Workload, Samples<String, Sample>> runs = new EnumMap<>(Workload.class);
     private final Map<Workload, Map<String, Long>> rssPeaks = new EnumMap<>(Workload.class);
 
@@ -30,6 +33,14 @@ final class Results {
     OptionalLong rssPeak(Workload workload, String broker) {
         Long bytes = rssPeaks.getOrDefault(workload, Map.of()).get(broker);
         return bytes == null ? OptionalLong.empty() : OptionalLong.of(bytes);
+    }
+
+    void addDiskRate(double messagesPerSecond) {
+        add(Workload.SUSTAINED_1KIB, DISK, new Sample(List.of(messagesPerSecond), 0));
+    }
+
+    boolean hasDiskRate(Workload workload) {
+        return runs.containsKey(workload) && !runs.get(workload).of(DISK).isEmpty();
     }
 
     Set<Workload> workloads() {

@@ -2,6 +2,7 @@ package io.mq.bench.peers;
 
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.server.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,9 @@ import picocli.CommandLine.Spec;
 
 /** The options that all comparisons share, whether with other brokers or with another build. */
 final class RunMixin {
+
+    /** Twice the time for which Linux may keep written data only in the page cache. */
+    private static final int SUSTAINED_SECONDS = 60;
 
     @Option(
             names = "--cold-runs",
@@ -33,7 +37,8 @@ final class RunMixin {
             names = "--seconds",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Measured time of a turn, doubled for latency. Default: 2, or 1 for guard and --quick.")
+            description = "Measured time of a turn, doubled for latency. Default: 2, or 1 for guard and --quick."
+                    + " For sustained-1KiB: 60, or 1 with --quick.")
     private Optional<Integer> seconds = Optional.empty();
 
     @Option(
@@ -62,8 +67,10 @@ final class RunMixin {
         return isCluster ? Topology.CLUSTER : Topology.ALONE;
     }
 
-    Duration measured(int secondsByDefault) {
-        return Duration.ofSeconds(seconds.orElse(secondsByDefault));
+    MeasurementBudget budget(int secondsByDefault, boolean isQuick) {
+        Duration measured = Duration.ofSeconds(seconds.orElse(secondsByDefault));
+        Duration sustained = isQuick ? measured : Duration.ofSeconds(seconds.orElse(SUSTAINED_SECONDS));
+        return new MeasurementBudget(measured, sustained, isQuick);
     }
 
     /** The default grows with the node count, because the nodes' JIT compilers share the same cores. */

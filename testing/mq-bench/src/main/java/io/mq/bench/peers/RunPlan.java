@@ -33,4 +33,8 @@ record RunPlan(
     boolean hasQueues() {
         return workloads.stream().anyMatch(Workload::needsQueueClient);
     }
+
+    boolean hasSustainedLoad() {
+        return workloads.contains(Workload.SUSTAINED_1KIB);
+    }
 }

@@ -27,6 +27,13 @@ final class SettingsReport {
         out.printf(LINE, "load", load(plan));
         out.printf(LINE, "client JVM", clientJvm() + ", a new one for each start of a broker");
         out.printf(LINE, "rounds", rounds(plan));
+        if (plan.hasSustainedLoad()) {
+            out.printf(
+                    LINE,
+                    "sustained",
+                    "turns of %d s, with the settings of publish and consume"
+                            .formatted(plan.budget().sustained().toSeconds()));
+        }
         for (Peer broker : plan.brokers()) {
             out.printf("%s %s%n", broker.name(), broker.version());
             out.printf(LINE, "durability", broker.durability(plan.topology()));

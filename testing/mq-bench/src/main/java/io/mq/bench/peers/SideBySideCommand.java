@@ -4,7 +4,6 @@ import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.chart.PeersChart;
-import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -80,7 +79,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
                 brokers,
                 topology,
                 workloads(topology),
-                new MeasurementBudget(run.measured(isQuick ? 1 : 2), isQuick),
+                run.budget(isQuick ? 1 : 2, isQuick),
                 tuning.arguments(),
                 existing);
         SettingsReport.print(plan, comments);

@@ -28,8 +28,8 @@ final class Tuning {
             names = NATS_IN_FLIGHT,
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Maximum unacknowledged messages of the NATS producer, except in unary-publish."
-                    + " Default: 4000.")
+            description = "Maximum unacknowledged messages of the NATS producer, except in unary-publish"
+                    + " and send-100B. Default: 4000.")
     private int natsInFlight = NatsPeer.IN_FLIGHT_MAX;
 
     /**

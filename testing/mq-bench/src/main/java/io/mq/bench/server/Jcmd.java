@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs the JDK's jcmd tool, which sends diagnostic commands to a local JVM. */
 record Jcmd(Path executable) {
@@ -19,14 +21,30 @@ record Jcmd(Path executable) {
 
     /** Runs a full GC in the given JVM and waits for it to finish. */
     void collectGarbage(long pid) throws IOException {
-        Process process = new ProcessBuilder(List.of(executable.toString(), Long.toString(pid), "GC.run"))
+        run(pid, "GC.run");
+    }
+
+    /** Starts the JMX agent that accepts only local clients, and returns its URL. */
+    String startLocalAgent(long pid) throws IOException {
+        run(pid, "ManagementAgent.start_local");
+        String status = run(pid, "ManagementAgent.status");
+        Matcher url = Pattern.compile("service:jmx:\\S+").matcher(status);
+        if (!url.find()) {
+            throw new IOException("process %d has no JMX agent; jcmd printed:%n%s".formatted(pid, status));
+        }
+        return url.group();
+    }
+
+    private String run(long pid, String command) throws IOException {
+        Process process = new ProcessBuilder(List.of(executable.toString(), Long.toString(pid), command))
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0) {
-                throw new IOException("jcmd %d GC.run failed; it printed:%n%s".formatted(pid, printed));
+                throw new IOException("jcmd %d %s failed; it printed:%n%s".formatted(pid, command, printed));
             }
+            return printed;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while running jcmd", e);

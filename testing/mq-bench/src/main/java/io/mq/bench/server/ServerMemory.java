@@ -69,6 +69,13 @@ public final class ServerMemory {
                 : Optional.empty();
     }
 
+    /** Starts counting the server's allocation. */
+    public HeapAllocation allocation() throws IOException {
+        return HeapAllocation.attach(pid)
+                .orElseThrow(() -> new IOException(
+                        "the server's allocation cannot be measured; run this with a JDK 17.0.9, 21 or newer"));
+    }
+
     private OptionalLong heapUsedBytes() {
         try {
             return bytes(MetricsPage.read(httpUrl, login), "jvm_memory_used_bytes", "area=\"heap\"");

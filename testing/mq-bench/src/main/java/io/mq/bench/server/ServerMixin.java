@@ -70,11 +70,14 @@ public final class ServerMixin {
 
     /** Starts a server in a temporary directory, which is deleted when the returned target is closed. */
     public static Target start(boolean isSecured, Map<String, String> settings) throws IOException {
+        return start(Optional.empty(), isSecured, settings);
+    }
+
+    /** @param jar the server of another build, or empty for this build's */
+    public static Target start(Optional<Path> jar, boolean isSecured, Map<String, String> settings) throws IOException {
         Path directory = Files.createTempDirectory("mq-bench");
-        ServerOptions options = ServerOptions.in(directory).asShipped();
-        for (Map.Entry<String, String> setting : settings.entrySet()) {
-            options = options.with(setting.getKey(), setting.getValue());
-        }
+        ServerOptions shipped = ServerOptions.in(directory).asShipped().with(settings);
+        ServerOptions options = jar.map(shipped::withJar).orElse(shipped);
         Login login = isSecured ? SecuredDirectory.secure(options) : Login.NONE;
         ServerProcess server = ServerProcess.start(options);
         return new Target(

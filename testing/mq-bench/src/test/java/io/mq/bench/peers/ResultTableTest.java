@@ -2,6 +2,7 @@ package io.mq.bench.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
 import java.util.List;
@@ -39,5 +40,17 @@ class ResultTableTest {
                         .lines())
                 .map(line -> line.strip().replaceAll(" +", " "))
                 .endsWith("peak RSS, MB mq kafka", "publish-100B 412 1,250");
+    }
+
+    @Test
+    void sustainedRateIsShownBesideTheDisks() {
+        Results results = new Results();
+        results.addDiskRate(204_800);
+        results.add(Workload.SUSTAINED_1KIB, "mq", new Sample(List.of(102_400.0), 2));
+        Outcome outcome = new Outcome(results, results);
+
+        assertThat(ResultTable.of(outcome, List.of(Peers.MQ))).containsPattern("mq +100 +200 +0.50");
+        assertThat(JsonLines.of(outcome, List.of(Peers.MQ), Topology.ALONE))
+                .containsSubsequence("disk", "204800.000", "ratio", "0.500");
     }
 }

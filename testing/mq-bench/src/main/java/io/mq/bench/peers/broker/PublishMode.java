@@ -12,9 +12,17 @@ public enum PublishMode {
     JOBS,
     /** Sends each message separately, with at most {@link #SINGLES_IN_FLIGHT} unacknowledged. */
     SINGLE,
+
+    /** Like {@link #PROMPT}, with at most {@link #SINGLES_IN_FLIGHT} unacknowledged. */
+    WINDOWED,
     /** Optimized for latency: messages are sent without waiting for a batch to fill. */
     PROMPT;
 
     /** The in-flight limit of {@link #SINGLE}, which equals the default of {@code mq bench unary}. */
     public static final int SINGLES_IN_FLIGHT = 1024;
+
+    /** Returns whether {@link #SINGLES_IN_FLIGHT} limits the unacknowledged messages. */
+    public boolean hasWindow() {
+        return this == SINGLE || this == WINDOWED;
+    }
 }

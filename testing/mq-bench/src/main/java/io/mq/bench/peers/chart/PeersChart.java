@@ -38,6 +38,12 @@ public final class PeersChart {
             }
             durabilities.put(result.broker(), result.durability());
         }
+        // Kafka's producer batches, so its counterpart is send-100B, not one call per message.
+        Set<String> unary =
+                byWorkload.getOrDefault(Workload.UNARY_PUBLISH, Map.of()).keySet();
+        if (byWorkload.size() > 1 && unary.stream().anyMatch(broker -> broker.startsWith("kafka"))) {
+            byWorkload.remove(Workload.UNARY_PUBLISH);
+        }
         return BarChart.draw(
                 title(durabilities, results.get(0).nodes()),
                 byWorkload.values().stream()

@@ -61,7 +61,7 @@ final class KafkaBrokerClient implements QueueClient {
     @Override
     public Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) {
         Map<String, Object> properties = properties(KafkaSettings.producer(mode, tuned));
-        return mode == PublishMode.SINGLE
+        return mode.hasWindow()
                 ? new KafkaPublisher(topic, properties, acknowledgements, PublishMode.SINGLES_IN_FLIGHT)
                 : new KafkaPublisher(topic, properties, acknowledgements, Integer.MAX_VALUE);
     }
@@ -72,7 +72,8 @@ final class KafkaBrokerClient implements QueueClient {
     }
 
     @Override
-    public Closeable work(String topic, String group, int workers, Deliveries deliveries, Acknowledgements confirmed)
+    public Closeable work(
+            String topic, String group, int workers, Order order, Deliveries deliveries, Acknowledgements confirmed)
             throws IOException {
         AlterConfigOp oldest =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);

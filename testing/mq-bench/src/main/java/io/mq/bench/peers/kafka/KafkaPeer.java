@@ -82,6 +82,9 @@ public final class KafkaPeer implements Peer {
                 producer(PublishMode.SINGLE)
                         + ", %,d unacknowledged; Kafka has no call per message, what waits for a connection still becomes a batch"
                                 .formatted(PublishMode.SINGLES_IN_FLIGHT));
+        settings.put(
+                "send",
+                "%s, %,d unacknowledged".formatted(producer(PublishMode.WINDOWED), PublishMode.SINGLES_IN_FLIGHT));
         settings.put("e2e", producer(PublishMode.PROMPT));
         return settings;
     }

@@ -1,7 +1,9 @@
 package io.mq.bench.peers.mq;
 
 import io.mq.bench.peers.broker.Acknowledgements;
+import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
+import io.mq.bench.peers.broker.Window;
 import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
@@ -14,15 +16,24 @@ final class BatchPublisher implements Publisher {
     private final MqClient client;
     private final Producer producer;
     private final SendCallback callback;
+    private final boolean hasWindow;
+    private final Window window;
 
-    BatchPublisher(String topic, MqClient client, Acknowledgements acknowledgements) {
+    BatchPublisher(String topic, MqClient client, PublishMode mode, Acknowledgements acknowledgements) {
         this.client = client;
         this.producer = client.producer(ProducerConfig.builder(topic).build());
-        this.callback = (published, failure) -> acknowledgements.completed(failure);
+        this.hasWindow = mode.hasWindow();
+        this.window = new Window(PublishMode.SINGLES_IN_FLIGHT, acknowledgements);
+        this.callback = hasWindow
+                ? (published, failure) -> window.leave(failure)
+                : (published, failure) -> acknowledgements.completed(failure);
     }
 
     @Override
-    public void publish(byte[] payload) {
+    public void publish(byte[] payload) throws InterruptedException {
+        if (hasWindow) {
+            window.enter();
+        }
         producer.send(Message.of(payload), callback);
     }
 

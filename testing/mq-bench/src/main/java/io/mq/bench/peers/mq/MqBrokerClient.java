@@ -40,7 +40,7 @@ final class MqBrokerClient implements QueueClient {
     public Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) {
         return mode == PublishMode.SINGLE
                 ? new UnaryPublisher(topic, Endpoint.open(addresses.get(0)).connect(), acknowledgements)
-                : new BatchPublisher(topic, client(), acknowledgements);
+                : new BatchPublisher(topic, client(), mode, acknowledgements);
     }
 
     @Override
@@ -49,10 +49,11 @@ final class MqBrokerClient implements QueueClient {
     }
 
     @Override
-    public Closeable work(String topic, String group, int workers, Deliveries deliveries, Acknowledgements confirmed) {
+    public Closeable work(
+            String topic, String group, int workers, Order order, Deliveries deliveries, Acknowledgements confirmed) {
         QueueWorkers started =
                 new QueueWorkers(Stream.generate(this::client).limit(workers).toList());
-        started.start(topic, group, deliveries, confirmed);
+        started.start(topic, group, order, deliveries, confirmed);
         return started;
     }
 

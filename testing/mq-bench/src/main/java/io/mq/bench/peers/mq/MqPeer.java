@@ -74,6 +74,9 @@ public final class MqPeer implements Peer {
         settings.put(
                 "unary-publish",
                 "unary Publish to the first node, %,d in flight".formatted(PublishMode.SINGLES_IN_FLIGHT));
+        settings.put(
+                "send",
+                "mq-client, all defaults (no linger), %,d unacknowledged".formatted(PublishMode.SINGLES_IN_FLIGHT));
         settings.put("e2e", "mq-client, all defaults, without a group");
         return settings;
     }

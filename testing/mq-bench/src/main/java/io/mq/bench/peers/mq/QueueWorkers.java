@@ -20,9 +20,10 @@ final class QueueWorkers implements Closeable {
         this.clients = clients;
     }
 
-    void start(String topic, String group, Deliveries deliveries, Acknowledgements confirmed) {
+    void start(String topic, String group, QueueClient.Order order, Deliveries deliveries, Acknowledgements confirmed) {
         WorkerConfig config = WorkerConfig.group(group, topic)
                 .prefetch(QueueClient.PREFETCH)
+                .priorityOrder(order == QueueClient.Order.PRIORITY)
                 .settlementListener((message, state, failure) -> confirmed.completed(failure))
                 .build();
         // Hold back processing until all workers have started. Otherwise the first workers would drain the backlog

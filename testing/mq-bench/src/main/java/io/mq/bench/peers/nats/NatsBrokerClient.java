@@ -26,7 +26,7 @@ final class NatsBrokerClient implements BrokerClient {
     private final Options options;
     private final Connection connection;
 
-    /** @param inFlightMax a producer's limit on unacknowledged messages, except in {@link PublishMode#SINGLE} */
+    /** @param inFlightMax a producer's limit on unacknowledged messages, unless {@link PublishMode#hasWindow} */
     NatsBrokerClient(List<String> addresses, int inFlightMax) throws IOException {
         this.inFlightMax = inFlightMax;
         this.replicas = addresses.size();
@@ -70,7 +70,7 @@ final class NatsBrokerClient implements BrokerClient {
 
     @Override
     public Publisher publisher(String topic, PublishMode mode, Acknowledgements acknowledgements) throws IOException {
-        int max = mode == PublishMode.SINGLE ? PublishMode.SINGLES_IN_FLIGHT : inFlightMax;
+        int max = mode.hasWindow() ? PublishMode.SINGLES_IN_FLIGHT : inFlightMax;
         return new NatsPublisher(topic, connect(options), acknowledgements, max);
     }
 

@@ -27,7 +27,7 @@ public final class NatsPeer implements Peer {
 
     private final int inFlightMax;
 
-    /** @param inFlightMax a producer's limit on unacknowledged messages, except in {@link PublishMode#SINGLE} */
+    /** @param inFlightMax a producer's limit on unacknowledged messages, unless {@link PublishMode#hasWindow} */
     public NatsPeer(int inFlightMax) {
         this.inFlightMax = inFlightMax;
     }
@@ -66,6 +66,7 @@ public final class NatsPeer implements Peer {
         settings.put(
                 "unary-publish",
                 "publishAsync per message, %,d unacknowledged".formatted(PublishMode.SINGLES_IN_FLIGHT));
+        settings.put("send", settings.get("unary-publish"));
         settings.put("e2e", "publishAsync per message, ordered push consumer");
         return settings;
     }

@@ -28,9 +28,15 @@ final class AckLoad implements Load {
     private static final Duration LEAD_IN = Duration.ofSeconds(1);
 
     private final int workers;
+    private final QueueClient.Order order;
 
     AckLoad(int workers) {
+        this(workers, QueueClient.Order.OLDEST_FIRST);
+    }
+
+    AckLoad(int workers, QueueClient.Order order) {
         this.workers = workers;
+        this.order = order;
     }
 
     @Override
@@ -54,7 +60,7 @@ final class AckLoad implements Load {
         while (!rate.isComplete()) {
             Acknowledgements confirmed = new Acknowledgements();
             try (Closeable group = ((QueueClient) turn.client())
-                    .work(topic, turn.topics().newName(), workers, Deliveries.IGNORED, confirmed)) {
+                    .work(topic, turn.topics().newName(), workers, order, Deliveries.IGNORED, confirmed)) {
                 confirmed.await(EDGE_MESSAGES, TIMEOUT);
                 long cpuBefore = turn.serverCpu().nanos();
                 long before = confirmed.count();

@@ -17,6 +17,9 @@ class EndToEndLoad implements Load {
     /** The JIT optimizes a method after up to 15,000 calls, which would take many turns at the measured rate. */
     private static final int WARM_UP_SPEED = 4;
 
+    /** Above this rate, several messages are due at once, because waking up for each would take much of a core. */
+    private static final int WAKE_UPS_PER_SECOND_MAX = 4000;
+
     private final int rate;
     private final int bytes;
 
@@ -37,7 +40,7 @@ class EndToEndLoad implements Load {
     @Override
     @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     public Sample run(Turn turn) throws IOException, InterruptedException {
-        int perSecond = turn.isWarmUp() ? rate * WARM_UP_SPEED : rate;
+        int perSecond = turn.isWarmUp() && rate < WAKE_UPS_PER_SECOND_MAX ? rate * WARM_UP_SPEED : rate;
         long leadIn = turn.budget().leadIn().toMillis() * perSecond / 1000;
         long measured = turn.budget().measuredForLatency().toMillis() * perSecond / 1000;
         String topic = turn.topics().createTemporary();
@@ -67,11 +70,15 @@ class EndToEndLoad implements Load {
     private void publish(Publisher publisher, long messages, int perSecond, Acknowledgements acknowledgements)
             throws IOException, InterruptedException {
         byte[] payload = Payloads.random(bytes);
-        FixedRate sendTimes = new FixedRate(perSecond);
-        for (long i = 0; i < messages; i++) {
+        int burst = Math.max(1, perSecond / WAKE_UPS_PER_SECOND_MAX);
+        FixedRate sendTimes = new FixedRate((double) perSecond / burst);
+        for (long left = messages; left > 0; left -= burst) {
             long due = sendTimes.awaitNext();
             acknowledgements.check();
-            publisher.publish(Payloads.withHead(payload, due));
+            byte[] stamped = Payloads.withHead(payload, due);
+            for (long i = 0; i < Math.min(burst, left); i++) {
+                publisher.publish(stamped);
+            }
         }
     }
 

@@ -6,9 +6,10 @@ import java.time.Duration;
  * The duration and data volume of a turn, in which one broker runs one workload.
  *
  * @param measured the measured time of a throughput workload
+ * @param sustained the measured time of the sustained workload
  * @param isQuick whether to use the small backlogs of {@code --quick}
  */
-public record MeasurementBudget(Duration measured, boolean isQuick) {
+public record MeasurementBudget(Duration measured, Duration sustained, boolean isQuick) {
 
     /** Returns the unmeasured time at the start of a turn, in which buffers and flow-control windows fill. */
     public Duration leadIn() {

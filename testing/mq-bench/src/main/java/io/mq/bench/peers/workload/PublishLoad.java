@@ -49,8 +49,8 @@ final class PublishLoad implements Load {
         }
     }
 
-    private static long publish(
-            Publisher publisher, byte[] payload, Duration duration, Acknowledgements acknowledgements)
+    /** Publishes at full speed, and returns the number of messages sent. */
+    static long publish(Publisher publisher, byte[] payload, Duration duration, Acknowledgements acknowledgements)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         long sent = 0;

@@ -22,7 +22,8 @@ final class QueueEndToEndLoad extends EndToEndLoad {
     @Override
     Closeable consume(BrokerClient client, String topic, Deliveries deliveries) throws IOException {
         Acknowledgements confirmed = new Acknowledgements();
-        Closeable worker = ((QueueClient) client).work(topic, topic, 1, deliveries, confirmed);
+        Closeable worker =
+                ((QueueClient) client).work(topic, topic, 1, QueueClient.Order.OLDEST_FIRST, deliveries, confirmed);
         return () -> {
             try (worker) {
                 confirmed.check();

@@ -9,4 +9,5 @@ import io.mq.bench.process.CpuTime;
  * @param serverCpu the CPU time of the broker's processes
  * @param isWarmUp whether the results will be discarded
  */
-public record Turn(BrokerClient client, Topics topics, MeasurementBudget budget, CpuTime serverCpu, boolean isWarmUp) {}
+public record Turn(
+        BrokerClient client, Topics topics, MeasurementBudget budget, CpuTime serverCpu, Disk disk, boolean isWarmUp) {}

@@ -1,6 +1,7 @@
 package io.mq.bench.peers.workload;
 
 import io.mq.bench.peers.broker.PublishMode;
+import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.peers.broker.Topology;
 import java.io.IOException;
 import java.util.Arrays;
@@ -16,12 +17,16 @@ public enum Workload {
     PUBLISH_1KIB("publish-1KiB", new PublishLoad(PublishMode.BATCHED, 1024)),
     CONSUME_100B("consume-100B", new ConsumeLoad(100)),
     CONSUME_1KIB("consume-1KiB", new ConsumeLoad(1024)),
+    SUSTAINED_1KIB("sustained-1KiB", new SustainedLoad()),
+    SEND_100B("send-100B", new PublishLoad(PublishMode.WINDOWED, 100)),
     UNARY_PUBLISH("unary-publish", new PublishLoad(PublishMode.SINGLE, 100)),
     E2E_1000("e2e-1000", new EndToEndLoad(1000, 100)),
     E2E_500("e2e-500", new EndToEndLoad(500, 100)),
+    E2E_100000("e2e-100000", new EndToEndLoad(100_000, 100)),
     ACKS_1("acks-1", new AckLoad(1)),
     ACKS_10("acks-10", new AckLoad(10)),
     ACKS_100("acks-100", new AckLoad(100)),
+    ACKS_PRIORITY_10("acks-priority-10", new AckLoad(10, QueueClient.Order.PRIORITY)),
     QUEUE_E2E_500("queue-e2e-500", new QueueEndToEndLoad(500, 100));
 
     private final String label;
@@ -43,7 +48,15 @@ public enum Workload {
     public static List<Workload> defaults(Topology topology) {
         return topology.isCluster()
                 ? List.of(PUBLISH_100B, PUBLISH_1KIB, E2E_500)
-                : List.of(PUBLISH_100B, PUBLISH_1KIB, CONSUME_100B, CONSUME_1KIB, UNARY_PUBLISH, E2E_1000);
+                : List.of(
+                        PUBLISH_100B,
+                        PUBLISH_1KIB,
+                        CONSUME_100B,
+                        CONSUME_1KIB,
+                        SEND_100B,
+                        UNARY_PUBLISH,
+                        E2E_1000,
+                        E2E_100000);
     }
 
     public static Optional<Workload> find(String label) {

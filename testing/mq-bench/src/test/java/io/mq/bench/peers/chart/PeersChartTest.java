@@ -132,6 +132,14 @@ class PeersChartTest {
     }
 
     @Test
+    void unaryCallsAreNotChartedAgainstKafka() throws Exception {
+        String svg = PeersChart.of(
+                List.of(line("send-100B", "mq", 1), line("unary-publish", "mq", 1), line("unary-publish", "kafka", 9)));
+
+        assertThat(texts(svg)).contains("send-100B").doesNotContain("unary-publish");
+    }
+
+    @Test
     void textIsEscaped() throws Exception {
         String svg = PeersChart.of(List.of(LINE.formatted("publish-100B", "a<b>&c", "\\\"quoted\\\" & more", "1")));
 

@@ -20,4 +20,11 @@ class WorkloadTest {
                 .doesNotContain(Workload.E2E_500);
         assertThat(Workload.find("e2e-500")).contains(Workload.E2E_500);
     }
+
+    @Test
+    void sustainedLoadRunsOnlyOnRequest() {
+        assertThat(Workload.defaults(Topology.ALONE))
+                .contains(Workload.SEND_100B, Workload.E2E_100000)
+                .doesNotContain(Workload.SUSTAINED_1KIB);
+    }
 }
