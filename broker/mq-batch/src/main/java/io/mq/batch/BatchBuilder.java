@@ -105,7 +105,7 @@ public final class BatchBuilder {
 
     /** Adds a header to the open record. The value may be null. Invalid UTF-8 in the name becomes U+FFFD. */
     public void addHeader(ByteBuffer name, ByteBuffer value) {
-        ByteBuffer validName = RecordCodec.isUtf8(name) ? name : utf8(RecordCodec.utf8(name));
+        ByteBuffer validName = RecordCodec.toValidUtf8(name);
         int size = RecordCodec.fieldSize(validName.remaining()) + optionalFieldSize(value);
         ensureCapacity(RecordCodec.fieldSize(size));
         Varint.put(buffer, value != null && RecordCodec.isUtf8(value) ? RecordCodec.HEADER : RecordCodec.RAW_HEADER);

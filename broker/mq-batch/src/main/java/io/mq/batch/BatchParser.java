@@ -2,8 +2,6 @@ package io.mq.batch;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * Parses any valid protobuf encoding of {@code mq.RecordBatch} into the fixed layout of {@link RecordBatch}. The
@@ -35,7 +33,8 @@ public final class BatchParser {
      */
     private final long[] numbers = new long[FIELDS];
 
-    private byte[] bytes = new byte[RecordBatch.HEADER_BYTES];
+    /** Null until the records have been read. */
+    private byte[] bytes;
 
     private BatchParser(ProtoInput in) {
         this.in = in;
@@ -56,11 +55,8 @@ public final class BatchParser {
             int tag = in.varint();
             int field = tag >>> 3;
             switch (tag & 7) {
-                case ProtoInput.FIXED32 ->
-                    setNumericField(
-                            field, Integer.toUnsignedLong(littleEndian(4).getInt()));
-                case ProtoInput.FIXED64 ->
-                    setNumericField(field, littleEndian(8).getLong());
+                case ProtoInput.FIXED32 -> setNumericField(field, in.fixed(Integer.BYTES));
+                case ProtoInput.FIXED64 -> setNumericField(field, in.fixed(Long.BYTES));
                 case ProtoInput.LENGTH_DELIMITED -> {
                     if (field == RECORDS) {
                         readRecords();
@@ -75,7 +71,7 @@ public final class BatchParser {
         // Validation finds the real priorities, but is optional for compressed records.
         boolean mayHidePriorities = !isDeclared && numbers[ATTRIBUTES] != Compression.NONE.number();
         return RecordBatch.received(
-                        bytes,
+                        bytes == null ? new byte[RecordBatch.HEADER_BYTES] : bytes,
                         (int) numbers[MAGIC],
                         (int) numbers[COUNT],
                         (int) numbers[ATTRIBUTES],
@@ -92,12 +88,6 @@ public final class BatchParser {
         if (field < FIELDS) {
             numbers[field] = value;
         }
-    }
-
-    private ByteBuffer littleEndian(int size) throws IOException {
-        byte[] number = new byte[size];
-        in.read(number, 0, size);
-        return ByteBuffer.wrap(number).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private void readRecords() throws IOException {

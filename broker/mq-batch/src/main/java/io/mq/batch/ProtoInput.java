@@ -58,6 +58,16 @@ public final class ProtoInput {
         throw malformed("a varint is longer than %d bytes".formatted(VARINT_BYTES_MAX));
     }
 
+    /** Reads a little-endian number of four or eight bytes. */
+    long fixed(int bytes) throws IOException {
+        take(bytes);
+        long value = 0;
+        for (int i = 0; i < bytes; i++) {
+            value |= (long) stream.read() << (Byte.SIZE * i);
+        }
+        return value;
+    }
+
     private int read() throws IOException {
         take(1);
         return stream.read();

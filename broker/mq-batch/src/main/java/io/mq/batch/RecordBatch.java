@@ -348,6 +348,11 @@ public final class RecordBatch {
         return bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    /** Returns this batch, or a copy if {@link Slices#detach} would make one. */
+    public RecordBatch detached(int wastedBytesMax) {
+        return Slices.isDetached(bytes, wastedBytesMax) ? this : wrap(Slices.detach(bytes, wastedBytesMax));
+    }
+
     /** Sets the idempotent producer's id and epoch, and the sequence number of the first record. */
     public void stampProducer(long producerId, int producerEpoch, int baseSequence) {
         bytes.putLong(PRODUCER_ID_AT, producerId);
@@ -537,17 +542,25 @@ public final class RecordBatch {
 
     private int computeHeaderCrc() {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(CRC_COVERS_FROM, HEADER_BYTES - CRC_COVERS_FROM));
+        update(crc, CRC_COVERS_FROM, HEADER_BYTES - CRC_COVERS_FROM);
         return (int) crc.getValue();
     }
 
     private int computeRecordsCrc() {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(COUNT_AT, Integer.BYTES));
-        crc.update(bytes.slice(ATTRIBUTES_AT, Integer.BYTES));
-        crc.update(bytes.slice(UNCOMPRESSED_SIZE_AT, Integer.BYTES));
-        crc.update(region());
+        update(crc, COUNT_AT, Integer.BYTES);
+        update(crc, ATTRIBUTES_AT, Integer.BYTES);
+        update(crc, UNCOMPRESSED_SIZE_AT, Integer.BYTES);
+        update(crc, HEADER_BYTES, bytes.limit() - HEADER_BYTES);
         return (int) crc.getValue();
+    }
+
+    private void update(CRC32C crc, int from, int length) {
+        if (bytes.hasArray()) {
+            crc.update(bytes.array(), bytes.arrayOffset() + from, length);
+        } else {
+            crc.update(bytes.slice(from, length));
+        }
     }
 
     private static byte[] template() {

@@ -459,6 +459,11 @@ public final class RecordCodec {
         }
     }
 
+    /** Returns the text itself if it is UTF-8, and otherwise a copy in which invalid bytes have become U+FFFD. */
+    public static ByteBuffer toValidUtf8(ByteBuffer text) {
+        return isUtf8(text) ? text : ByteBuffer.wrap(utf8(text).getBytes(StandardCharsets.UTF_8));
+    }
+
     static boolean isUtf8(ByteBuffer bytes) {
         return isUtf8(bytes, bytes.limit());
     }
@@ -573,12 +578,7 @@ public final class RecordCodec {
     static void putBytes(ByteBuffer target, int tag, ByteBuffer content) {
         Varint.put(target, tag);
         Varint.put(target, content.remaining());
-        if (content.hasArray()) {
-            // On Java 17, put(ByteBuffer) spends longer on its checks than on copying a small payload.
-            target.put(content.array(), content.arrayOffset() + content.position(), content.remaining());
-        } else {
-            target.put(content.duplicate());
-        }
+        Slices.put(target, content);
     }
 
     private static void putString(ByteBuffer target, int tag, String content) {

@@ -2,23 +2,28 @@ package io.mq.kafka.record;
 
 import io.mq.batch.RecordCodec;
 import io.mq.batch.RecordReader;
+import io.mq.batch.Slices;
 import io.mq.core.broker.kafka.FetchOutput;
 import io.mq.core.delivery.ReadBuffers;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Converts stored records to Kafka's format. They share one Kafka batch, however they were stored, and offset deltas
  * express the gaps. Only {@code LogAppendTime}, which Kafka stores per batch, needs a batch for each append time.
+ *
+ * <p>The records are encoded here, as "Message Format" in Kafka's documentation describes, because Kafka's builder passes
+ * each byte of their fields through two streams.
  *
  * <p>An instance must be finished on its thread before that thread creates another.
  */
@@ -30,23 +35,22 @@ public final class OutboundConverter implements FetchOutput.Encoder {
     /** Stands for the append time of a batch whose records have their own timestamps. */
     private static final long CREATE_TIMES = RecordBatch.NO_TIMESTAMP;
 
-    private final Compression compression;
+    private static final int HEADER_BYTES = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+    private static final int NULL_LENGTH = -1;
+
+    private final CompressionType codec;
     private final boolean usesAppendTime;
     private final ByteBufferOutputStream out;
     private final RecordReader reader = new RecordReader();
 
     /** The batch in progress. Null before the first record. */
-    private MemoryRecordsBuilder batch;
+    private OpenBatch batch;
 
-    private long batchOffset;
-    private long batchAppendMillis;
-
-    /** The uncompressed size of the finished batches. */
-    private int finishedBytes;
+    private int uncompressedBytes;
 
     /** @param usesAppendTime whether records without a create time are marked as {@code LogAppendTime} */
     public OutboundConverter(CompressionType codec, boolean usesAppendTime, int bytesMax) {
-        this.compression = Compression.of(codec).build();
+        this.codec = codec;
         this.usesAppendTime = usesAppendTime;
         this.out = new ByteBufferOutputStream(BUFFERS.apply(Math.max(bytesMax, FetchOutput.RECORD_OVERHEAD_BYTES)));
     }
@@ -73,52 +77,144 @@ public final class OutboundConverter implements FetchOutput.Encoder {
     @Override
     public void add(long offset, long appendTimeMillis, ByteBuffer record) {
         reader.read(record);
-        Header[] headers = reader.headerCount() == 0 ? Record.EMPTY_HEADERS : new Header[reader.headerCount()];
-        for (int i = 0; reader.nextHeader(); i++) {
-            headers[i] = new RecordHeader(reader.headerName(), reader.headerValue());
-        }
         boolean hasCreateTime = reader.createTimeMillis() > RecordCodec.NO_CREATE_TIME;
-        long sharedTime = usesAppendTime && !hasCreateTime ? appendTimeMillis : CREATE_TIMES;
-        if (batch == null || sharedTime != batchAppendMillis || offset - batchOffset > Integer.MAX_VALUE) {
-            startBatch(offset, sharedTime);
-        }
         long time = hasCreateTime ? reader.createTimeMillis() : appendTimeMillis;
-        batch.appendWithOffset(offset, time, reader.key(), reader.payload(), headers);
+        long sharedTime = usesAppendTime && !hasCreateTime ? appendTimeMillis : CREATE_TIMES;
+        if (batch == null || sharedTime != batch.sharedTime || offset - batch.baseOffset > Integer.MAX_VALUE) {
+            if (batch != null) {
+                batch.close(batch.lastOffset);
+            }
+            batch = new OpenBatch(offset, time, sharedTime);
+        }
+        batch.add(offset, time);
     }
 
-    private void startBatch(long offset, long appendMillis) {
-        if (batch != null) {
-            finishedBytes = sizeInBytes();
-            batch.close();
+    /** Writes the reader's current record. */
+    private void write(int offsetDelta, long timeDelta) {
+        int bodyBytes = Byte.BYTES
+                + ByteUtils.sizeOfVarlong(timeDelta)
+                + ByteUtils.sizeOfVarint(offsetDelta)
+                + sizeOf(reader.key())
+                + sizeOf(reader.payload())
+                + ByteUtils.sizeOfVarint(reader.headerCount());
+        while (reader.nextHeader()) {
+            bodyBytes += sizeOf(headerName()) + sizeOf(reader.headerValue());
         }
-        batchOffset = offset;
-        batchAppendMillis = appendMillis;
-        batch = new MemoryRecordsBuilder(
-                out,
-                RecordBatch.MAGIC_VALUE_V2,
-                compression,
-                appendMillis == CREATE_TIMES ? TimestampType.CREATE_TIME : TimestampType.LOG_APPEND_TIME,
-                offset,
-                appendMillis,
-                RecordBatch.NO_PRODUCER_ID,
-                RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE,
-                false,
-                false,
-                RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                Integer.MAX_VALUE);
+        ByteBuffer target = reserve(ByteUtils.sizeOfVarint(bodyBytes) + bodyBytes);
+        ByteUtils.writeVarint(bodyBytes, target);
+        target.put((byte) 0); // The attributes are unused.
+        ByteUtils.writeVarlong(timeDelta, target);
+        ByteUtils.writeVarint(offsetDelta, target);
+        put(reader.key(), target);
+        put(reader.payload(), target);
+        ByteUtils.writeVarint(reader.headerCount(), target);
+        for (reader.rewindHeaders(); reader.nextHeader(); ) {
+            put(headerName(), target);
+            put(reader.headerValue(), target);
+        }
+    }
+
+    /** A compressed batch may have been stored without a check of its text. */
+    private ByteBuffer headerName() {
+        return RecordCodec.toValidUtf8(reader.headerName());
+    }
+
+    private ByteBuffer reserve(int bytes) {
+        out.ensureRemaining(bytes);
+        uncompressedBytes += bytes;
+        return out.buffer();
+    }
+
+    private static int sizeOf(ByteBuffer field) {
+        return field == null
+                ? ByteUtils.sizeOfVarint(NULL_LENGTH)
+                : ByteUtils.sizeOfVarint(field.remaining()) + field.remaining();
+    }
+
+    private static void put(ByteBuffer field, ByteBuffer target) {
+        ByteUtils.writeVarint(field == null ? NULL_LENGTH : field.remaining(), target);
+        if (field != null) {
+            Slices.put(target, field);
+        }
     }
 
     @Override
     public int sizeInBytes() {
-        return batch == null ? 0 : finishedBytes + batch.uncompressedBytesWritten();
+        return uncompressedBytes;
     }
 
     @Override
     public ByteBuffer finish(long nextOffset) {
-        batch.overrideLastOffset(Math.min(nextOffset - 1, batchOffset + Integer.MAX_VALUE));
-        batch.close();
-        ByteBuffer written = out.buffer().flip();
-        return ByteBuffer.allocate(written.remaining()).put(written).flip();
+        batch.close(Math.min(nextOffset - 1, batch.baseOffset + Integer.MAX_VALUE));
+        return ByteBuffer.wrap(copyFrom(0));
+    }
+
+    private byte[] copyFrom(int position) {
+        ByteBuffer written = out.buffer();
+        return Arrays.copyOfRange(
+                written.array(), written.arrayOffset() + position, written.arrayOffset() + written.position());
+    }
+
+    /** A batch whose header is not written yet, and whose records are not compressed yet. */
+    private final class OpenBatch {
+
+        private final int start = out.position();
+        private final long baseOffset;
+        private final long baseTime;
+        private final long sharedTime;
+        private long lastOffset;
+        private long latestTime;
+        private int count;
+
+        OpenBatch(long baseOffset, long baseTime, long sharedTime) {
+            this.baseOffset = baseOffset;
+            this.baseTime = baseTime;
+            this.sharedTime = sharedTime;
+            reserve(HEADER_BYTES).position(start + HEADER_BYTES);
+        }
+
+        void add(long offset, long time) {
+            write((int) (offset - baseOffset), time - baseTime);
+            lastOffset = offset;
+            latestTime = Math.max(latestTime, time);
+            count++;
+        }
+
+        /** @param coveredOffset the last offset that the batch covers, which need not have a record */
+        void close(long coveredOffset) {
+            if (codec != CompressionType.NONE) {
+                compress();
+            }
+            int bytes = out.position() - start;
+            DefaultRecordBatch.writeHeader(
+                    out.buffer().slice(start, bytes),
+                    baseOffset,
+                    (int) (coveredOffset - baseOffset),
+                    bytes,
+                    RecordBatch.MAGIC_VALUE_V2,
+                    codec,
+                    sharedTime == CREATE_TIMES ? TimestampType.CREATE_TIME : TimestampType.LOG_APPEND_TIME,
+                    baseTime,
+                    latestTime,
+                    RecordBatch.NO_PRODUCER_ID,
+                    RecordBatch.NO_PRODUCER_EPOCH,
+                    RecordBatch.NO_SEQUENCE,
+                    false,
+                    false,
+                    false,
+                    RecordBatch.NO_PARTITION_LEADER_EPOCH,
+                    count);
+        }
+
+        private void compress() {
+            byte[] records = copyFrom(start + HEADER_BYTES);
+            out.buffer().position(start + HEADER_BYTES);
+            try (OutputStream compressing =
+                    Compression.of(codec).build().wrapForOutput(out, RecordBatch.MAGIC_VALUE_V2)) {
+                compressing.write(records);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 }

@@ -46,6 +46,10 @@ class ConversionTest {
     }
 
     private static List<Record> outward(RecordBatch stored, CompressionType codec) {
+        return records(MemoryRecords.readableRecords(encode(stored, codec)));
+    }
+
+    private static ByteBuffer encode(RecordBatch stored, CompressionType codec) {
         OutboundConverter converter = new OutboundConverter(codec, false, 100);
         long offset = 0;
         for (ByteBuffer record : stored.records()) {
@@ -53,7 +57,7 @@ class ConversionTest {
             converter.add(offset++, 7, record);
             assertThat(converter.sizeInBytes()).isLessThanOrEqualTo(bound);
         }
-        return records(MemoryRecords.readableRecords(converter.finish(offset)));
+        return converter.finish(offset);
     }
 
     private static byte[] bytesOrNull(Random random) {
@@ -159,6 +163,15 @@ class ConversionTest {
         assertThatThrownBy(() -> inward(sent))
                 .isInstanceOf(RecordTooLargeException.class)
                 .hasMessageContaining("100000 headers");
+    }
+
+    @Test
+    void encodingEqualsThatOfKafkasBuilder() {
+        Seeds.forEach(40, random -> {
+            MemoryRecords sent = batch(CompressionType.NONE, anyRecords(random));
+
+            assertThat(encode(inward(sent).orElseThrow(), CompressionType.NONE)).isEqualTo(sent.buffer());
+        });
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;
+import io.mq.core.read.ReadSlice;
 import io.mq.core.state.StateView;
+import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogSlice;
 
 /**
@@ -41,6 +43,7 @@ final class RecordScan {
     private final LogReader reader;
     private final long nowMillis;
     private final DeliveryFilter filter;
+    private final LogCursor cursor;
     private long nextOffset;
     private long examinedBytes;
 
@@ -51,6 +54,7 @@ final class RecordScan {
                 context.readers().of(partition.id, partition.log, context.readBuffers(), context.decryptionBuffers());
         this.nowMillis = context.clock().millis();
         this.filter = DeliveryFilter.of(state, partition.topic(), "", nowMillis);
+        this.cursor = new LogCursor(offset);
         this.nextOffset = offset;
     }
 
@@ -66,17 +70,22 @@ final class RecordScan {
 
     /** Reads about {@code bytes} and visits their records. Finds false at the log's end, or if the visitor stopped. */
     ReadResult<Boolean> advance(int bytes, Visitor visitor) {
-        return reader.read(nextOffset, Math.min(bytes, READ_BYTES), LargeBatches.SPLIT_IF_RESUMED)
-                .map(slice -> !slice.isEmpty() && visit(slice, visitor));
+        if (cursor.nextOffset() != nextOffset) {
+            cursor.moveTo(nextOffset);
+        }
+        return reader.read(cursor, Math.min(bytes, READ_BYTES), LargeBatches.SPLIT_IF_RESUMED)
+                .map(read -> !read.decrypted().isEmpty() && visit(read, visitor));
     }
 
-    private boolean visit(LogSlice slice, Visitor visitor) {
+    private boolean visit(ReadSlice read, Visitor visitor) {
+        LogSlice slice = read.decrypted();
         for (RecordBatch batch : slice.batches()) {
             if (!visitor.enters(batch) || !visit(batch, visitor)) {
                 return false;
             }
             nextOffset = batch.nextOffset();
         }
+        read.advance(cursor, nextOffset);
         nextOffset = filter.resumeAt(reader, slice, nextOffset);
         return true;
     }
