@@ -201,6 +201,8 @@ run_dev() {
     if [ -d "$1/n1/security" ]; then http=https; else http=http; fi
     # The three share what one node would take.
     heap_percent=11.2
+    # Three nodes that start together leave no core idle for a warm-up.
+    export MQ_WARM_UP="${MQ_WARM_UP:-false}"
     nodes=
     for i in 1 2 3; do
         server --node-id "n$i" --data-dir "$1/n$i" \

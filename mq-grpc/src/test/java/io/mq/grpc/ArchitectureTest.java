@@ -40,9 +40,11 @@ class ArchitectureTest {
                             .negate()));
 
     @ArchTest
-    static final ArchRule onlyTheBeanKnowsTheContainer = noClasses()
+    static final ArchRule onlyTheEntryPointsKnowTheContainer = noClasses()
             .that()
             .doNotHaveSimpleName("GrpcServerBean")
+            .and()
+            .doNotHaveSimpleName("WarmUpExtension")
             .should()
             .dependOnClassesThat(resideInAPackage("jakarta.."));
 
@@ -109,6 +111,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesDependOnlyOnLowerLayers = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
+            .layer("warmup")
+            .definedBy("io.mq.grpc.warmup..")
             .layer("root")
             .definedBy("io.mq.grpc")
             .layer("service")
@@ -127,8 +131,10 @@ class ArchitectureTest {
             .definedBy("io.mq.grpc.wire..")
             .layer("transport")
             .definedBy("io.mq.grpc.transport..")
-            .whereLayer("root")
+            .whereLayer("warmup")
             .mayNotBeAccessedByAnyLayer()
+            .whereLayer("root")
+            .mayOnlyBeAccessedByLayers("warmup")
             .whereLayer("service")
             .mayOnlyBeAccessedByLayers("root")
             .whereLayer("publish")
@@ -144,7 +150,7 @@ class ArchitectureTest {
             .whereLayer("wire")
             .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward", "auth", "flow")
             .whereLayer("transport")
-            .mayOnlyBeAccessedByLayers("root", "service", "publish", "consume", "forward", "auth", "flow");
+            .mayOnlyBeAccessedByLayers("warmup", "root", "service", "publish", "consume", "forward", "auth", "flow");
 
     /** The pattern makes every package a slice, including the root package. */
     @ArchTest

@@ -63,6 +63,9 @@ final class Node {
             throws IOException, StartupFailedException, InterruptedException {
         try {
             BootCompilation.limit(directory);
+            if (Boolean.parseBoolean(settings.get("warms-up"))) {
+                BootCompilation.requestWarmUp(directory, domain);
+            }
             // Unpack the application in parallel, because the boot uses only one core and does not need the application
             // yet.
             FutureTask<Path> application = new FutureTask<>(() -> application(domain));

@@ -40,7 +40,7 @@ public final class Preflight {
      *
      * @param progress receives lines that say what a check is waiting for
      * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3},
-     *     {@code uses-kafka}, and a {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
+     *     {@code uses-kafka}, {@code warms-up}, and a {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report(Consumer<String> progress) {
         try {
@@ -70,6 +70,8 @@ public final class Preflight {
                 Boolean.toString(S3Config.isSelected(configuration)),
                 "uses-kafka",
                 Boolean.toString(kafka.isPresent()),
+                "warms-up",
+                configuration.get(NodeSettings.WARM_UP).toString(),
                 "warning",
                 warning.orElse(""),
                 NodeSettings.DATA_DIR.key(),

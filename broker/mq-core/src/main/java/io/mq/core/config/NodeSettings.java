@@ -84,6 +84,14 @@ public final class NodeSettings {
             "Whether the node stops with exit status 1 when /health/live fails, so that a supervisor without probes restarts it. The systemd unit sets it. Ignored on a stock Payara server.",
             Parsers::trueOrFalse);
 
+    public static final Setting<Boolean> WARM_UP = GROUP.add(
+            "mq.warm-up",
+            "boolean",
+            "true",
+            "true or false",
+            "Whether the node runs gRPC traffic against a temporary broker while it starts, so that its first clients meet compiled code. Ignored on a stock Payara server.",
+            Parsers::trueOrFalse);
+
     public static final Setting<Duration> UPGRADE_DELAY = GROUP.duration(
             "mq.upgrade-delay",
             "1h",

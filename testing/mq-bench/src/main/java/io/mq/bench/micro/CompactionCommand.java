@@ -5,6 +5,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.ScratchBroker;
 import io.mq.core.broker.compaction.CompactionStatus;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
@@ -66,7 +67,7 @@ public final class CompactionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (TemporaryBroker temporary = TemporaryBroker.open(SETTINGS, (long) heapMib << 20)) {
+        try (ScratchBroker temporary = TemporaryBroker.open(SETTINGS, (long) heapMib << 20)) {
             fill(temporary.broker());
             output.print(compact(temporary.broker()), System.out);
         }

@@ -2,6 +2,7 @@ package io.mq.bench.micro;
 
 import io.mq.batch.Compression;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.ScratchBroker;
 import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.delivery.PartitionSlice;
@@ -42,7 +43,7 @@ public class DeliveryBenchmark {
     @Param({"false", "true"})
     private boolean isEncrypted;
 
-    private TemporaryBroker temporary;
+    private ScratchBroker temporary;
     private Broker broker;
 
     @Setup

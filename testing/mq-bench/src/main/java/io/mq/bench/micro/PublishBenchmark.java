@@ -4,6 +4,7 @@ import io.mq.batch.BatchParser;
 import io.mq.batch.Compression;
 import io.mq.batch.ProtoInput;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.ScratchBroker;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.message.TopicConfig;
@@ -44,7 +45,7 @@ public class PublishBenchmark {
     @Param({"false", "true"})
     private boolean isEncrypted;
 
-    private TemporaryBroker temporary;
+    private ScratchBroker temporary;
     private Broker broker;
     private byte[] message;
     private PublishRequest request;
