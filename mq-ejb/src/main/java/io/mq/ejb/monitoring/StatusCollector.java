@@ -77,10 +77,7 @@ final class StatusCollector implements MultiCollector {
                         .labels(Labels.of("node", status.nodeId(), "version", status.version()))
                         .build())
                 .build());
-        all.add(gauge(
-                "mq_ready",
-                "1 while the node accepts and delivers messages.",
-                status.health().isReady() ? 1 : 0));
+        all.add(gauge("mq_ready", "1 while the node accepts and delivers messages.", status.isReady() ? 1 : 0));
         all.add(gauge(
                 "mq_feature_level",
                 "The active feature level. Any version that supports it can read the node's data.",
@@ -114,6 +111,7 @@ final class StatusCollector implements MultiCollector {
                 plainBytes.isPresent() ? (double) (plainBytes.getAsLong() + tier.plainBytes()) : Double.NaN));
         all.add(gauge("mq_encryption_former_keys", "Topic keys that are still wrapped by a former master key.", (double)
                 encryption.formerKeys()));
+
         all.add(counter("mq_scrub_passes", "Completed background checks of all stored data.", status.scrubPasses()));
         all.add(gauge("mq_tasks_failing", "Background tasks that keep failing or hang.", status.failingTasks()));
         all.add(deletions(status));

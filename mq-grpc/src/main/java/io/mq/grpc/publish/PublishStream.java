@@ -217,16 +217,17 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
         if (hasEnded) {
             return;
         }
-        send(completed.stream().map(Outcome::result).toList());
+        send(completed);
         endIfDue();
         requestNext();
     }
 
-    private void send(List<FrameResult> results) {
-        if (isGathering && results.size() > 1) {
-            call.onNext(PublishStreamMessages.response(results));
+    private void send(List<Outcome> completed) {
+        if (isGathering && completed.size() > 1) {
+            call.onNext(PublishStreamMessages.response(
+                    completed.stream().map(Outcome::result).toList()));
         } else {
-            results.forEach(result -> call.onNext(PublishStreamMessages.response(result)));
+            completed.forEach(outcome -> call.onNext(PublishStreamMessages.response(outcome.result())));
         }
     }
 

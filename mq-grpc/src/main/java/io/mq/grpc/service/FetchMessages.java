@@ -62,8 +62,8 @@ final class FetchMessages {
 
     static RawResponse toProto(FetchedBatches fetched) {
         return () -> EncodedMessage.message(fetched.batches(), out -> {
-            out.writeInt64(FetchResponse.START_OFFSET_FIELD_NUMBER, fetched.start());
-            out.writeInt64(FetchResponse.END_OFFSET_FIELD_NUMBER, fetched.end());
+            out.number(FetchResponse.START_OFFSET_FIELD_NUMBER, fetched.start());
+            out.number(FetchResponse.END_OFFSET_FIELD_NUMBER, fetched.end());
         });
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Publishes the broker's readiness through {@code grpc.health.v1}, for the whole server and for the queue service. */
 public final class HealthReporter {
 
-    /** How often the status is refreshed. Checking the broker's health is very cheap. */
+    /** How often the status is refreshed. Checking the broker's readiness is very cheap. */
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final HealthStatusManager manager = new HealthStatusManager();
@@ -39,7 +39,7 @@ public final class HealthReporter {
         if (isStopped) {
             return;
         }
-        ServingStatus status = broker.status().health().isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        ServingStatus status = broker.status().isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         manager.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         manager.setStatus(MessageQueueServiceGrpc.SERVICE_NAME, status);
     }

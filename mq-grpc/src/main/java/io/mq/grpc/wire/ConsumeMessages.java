@@ -103,10 +103,10 @@ public final class ConsumeMessages {
     public static RawResponse batches(PartitionSlice slice) {
         ByteBuffer bytes = slice.bytes();
         return () -> EncodedMessage.field(ConsumeResponse.BATCHES_FIELD_NUMBER, bytes, out -> {
-            out.writeString(Batches.TOPIC_FIELD_NUMBER, slice.topic().name());
-            out.writeInt32(Batches.PARTITION_FIELD_NUMBER, slice.partition().partition());
-            out.writeInt64(Batches.GENERATION_FIELD_NUMBER, slice.generation());
-            out.writeInt64(Batches.FROM_OFFSET_FIELD_NUMBER, slice.fromOffset());
+            out.string(Batches.TOPIC_FIELD_NUMBER, slice.topic().name());
+            out.number(Batches.PARTITION_FIELD_NUMBER, slice.partition().partition());
+            out.number(Batches.GENERATION_FIELD_NUMBER, slice.generation());
+            out.number(Batches.FROM_OFFSET_FIELD_NUMBER, slice.fromOffset());
         });
     }
 

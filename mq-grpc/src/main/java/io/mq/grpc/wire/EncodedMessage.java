@@ -1,15 +1,12 @@
 package io.mq.grpc.wire;
 
-import com.google.protobuf.CodedOutputStream;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +17,9 @@ import java.util.List;
  * copied to the socket without re-encoding.
  */
 public final class EncodedMessage extends InputStream implements KnownLength, Drainable {
+
+    /** The usual size of the other fields. */
+    private static final int FIELDS_BYTES = 48;
 
     private final byte[] prefix;
     private final ByteBuffer elements;
@@ -34,7 +34,7 @@ public final class EncodedMessage extends InputStream implements KnownLength, Dr
 
     /** Writes the protobuf fields that accompany the elements. */
     public interface Fields {
-        void writeTo(CodedOutputStream out) throws IOException;
+        void writeTo(ProtoOutput out);
     }
 
     /** Returns a top-level message with the elements followed by the given fields. */
@@ -45,23 +45,15 @@ public final class EncodedMessage extends InputStream implements KnownLength, Dr
     /** Like {@code message()}, but wraps the result in an outer protobuf message, as field {@code number}. */
     static EncodedMessage field(int number, ByteBuffer elements, Fields suffix) {
         byte[] rest = encode(suffix);
-        byte[] prefix = encode(out -> {
-            out.writeTag(number, 2);
-            out.writeUInt32NoTag(elements.remaining() + rest.length);
-        });
-        return new EncodedMessage(prefix, elements, rest);
+        ProtoOutput prefix = new ProtoOutput(0);
+        prefix.header(number, elements.remaining() + rest.length);
+        return new EncodedMessage(prefix.toByteArray(), elements, rest);
     }
 
     private static byte[] encode(Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
-        try {
-            fields.writeTo(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        ProtoOutput out = new ProtoOutput(FIELDS_BYTES);
+        fields.writeTo(out);
+        return out.toByteArray();
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.Arrays;
  *
  * <p>Not thread-safe.
  */
-final class ProtoOutput {
+public final class ProtoOutput {
 
     /** The maximum size of a tag and a varint. */
     private static final int PREFIX_BYTES_MAX = 15;
@@ -27,7 +27,7 @@ final class ProtoOutput {
     }
 
     /** Writes an int32, int64 or enum field, unless it has the default value. */
-    void number(int field, long value) {
+    public void number(int field, long value) {
         if (value != 0) {
             optionalNumber(field, value);
         }
@@ -92,8 +92,18 @@ final class ProtoOutput {
         return ByteBuffer.wrap(buffer, 0, size);
     }
 
+    byte[] toByteArray() {
+        return Arrays.copyOf(buffer, size);
+    }
+
     private void prefix(int field, int length) {
         ensureRoom(PREFIX_BYTES_MAX + length);
+        header(field, length);
+    }
+
+    /** Writes only the tag and the length of a field, whose content the caller sends separately. */
+    void header(int field, int length) {
+        ensureRoom(PREFIX_BYTES_MAX);
         varint(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
         varint(length);
     }

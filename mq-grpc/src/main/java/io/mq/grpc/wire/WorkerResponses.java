@@ -75,8 +75,8 @@ public final class WorkerResponses {
             out.end(start);
         }
         return () -> EncodedMessage.field(ConsumeResponse.LEASED_FIELD_NUMBER, out.written(), rest -> {
-            rest.writeMessage(ReceiveResponse.LEASE_FIELD_NUMBER, Times.toProto(lease));
-            rest.writeInt64(ReceiveResponse.CREDIT_BYTES_FIELD_NUMBER, creditBytes);
+            rest.message(ReceiveResponse.LEASE_FIELD_NUMBER, Times.toProto(lease));
+            rest.number(ReceiveResponse.CREDIT_BYTES_FIELD_NUMBER, creditBytes);
         });
     }
 

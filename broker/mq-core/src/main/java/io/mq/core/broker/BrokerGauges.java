@@ -100,7 +100,7 @@ final class BrokerGauges implements Gauges {
         return new Self(
                 status.nodeId(),
                 status.version(),
-                status.health().isReady() && !status.isDiskFull(),
+                status.isReady() && !status.isDiskFull(),
                 status.warnings(),
                 transactions.unfinished().problem());
     }

@@ -133,7 +133,16 @@ public final class BrokerStatus {
         return shards.all().stream().allMatch(shard -> shard.journal().isHealthy());
     }
 
-    /** Runs all health checks. They are cheap, so this method may be called often. */
+    /** Returns whether the node should get traffic. Much cheaper than {@link #health}. */
+    public boolean isReady() {
+        return isLive()
+                && !isClosing
+                && !encryptionMaintenance.isPending()
+                && !fsyncLatency().isHung()
+                && membership.map(NodeMembership::isReady).orElse(true);
+    }
+
+    /** Runs all health checks. */
     public BrokerHealth health() {
         List<String> problems = new ArrayList<>();
         boolean isLive = isLive();
@@ -144,21 +153,15 @@ public final class BrokerStatus {
             problems.add("shutting down");
         }
         diskSpace.problem().ifPresent(problems::add);
-        FsyncLatency latency = fsyncLatency();
-        latency.problem().ifPresent(problems::add);
+        fsyncLatency().problem().ifPresent(problems::add);
         checkpointProblem(problems);
         problems.addAll(queues.problems());
         problems.addAll(shards.tasks().problems());
         corruptionReports.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
-        EncryptionStatus encryption = encryption();
-        problems.addAll(encryption.problems());
-        boolean isReadyInCluster = membership.map(NodeMembership::isReady).orElse(true);
+        problems.addAll(encryption().problems());
         membership.ifPresent(node -> problems.addAll(node.problems()));
         problemSources.forEach(source -> problems.addAll(source.get()));
-        return new BrokerHealth(
-                isLive,
-                isLive && !isClosing && !encryption.isAwaited() && !latency.isHung() && isReadyInCluster,
-                problems);
+        return new BrokerHealth(isLive, isReady(), problems);
     }
 
     /**

@@ -18,6 +18,7 @@ final class GroupCommit {
     private final int placedBytesMin;
     private final List<Entry<?>> entries = new ArrayList<>();
     private int bytes = JournalBlock.HEADER_BYTES;
+    private long commandBytes;
     private boolean hasAppendsOnly = true;
 
     /**
@@ -38,6 +39,7 @@ final class GroupCommit {
             return false;
         }
         entries.add(next);
+        commandBytes += next.size();
         bytes += JournalBlock.sizeOf(next.size());
         hasAppendsOnly &= next.isAppend();
         return true;
@@ -98,6 +100,6 @@ final class GroupCommit {
 
     /** Returns the total encoded size of the commands, without the overhead of the block. */
     long commandBytes() {
-        return entries.stream().mapToLong(Entry::size).sum();
+        return commandBytes;
     }
 }

@@ -62,9 +62,13 @@ final class LogTail {
         }
         List<RecordBatch> batches = collect(first, index, bytesMax);
         // The search passes over the wanted batch if its header is corrupt.
-        if (batches.get(0).baseOffset() > offset
-                || batches.stream().anyMatch(batch -> batch.damage().isPresent())) {
+        if (batches.get(0).baseOffset() > offset) {
             return LogSlice.EMPTY;
+        }
+        for (RecordBatch batch : batches) {
+            if (batch.damage().isPresent()) {
+                return LogSlice.EMPTY;
+            }
         }
         return new LogSlice(first.segmentBase, position, batches, bytesOf(batches, buffers));
     }
@@ -74,7 +78,8 @@ final class LogTail {
         List<RecordBatch> batches = new ArrayList<>();
         int bytes = 0;
         for (Run run = first; run != null && run.segmentBase == first.segmentBase; run = runs.get(run.nextOffset())) {
-            for (RecordBatch batch : run.batches.subList(batches.isEmpty() ? index : 0, run.batches.size())) {
+            for (int i = batches.isEmpty() ? index : 0; i < run.batches.size(); i++) {
+                RecordBatch batch = run.batches.get(i);
                 bytes += batch.sizeInBytes();
                 if (bytes > bytesMax && !batches.isEmpty()) {
                     return batches;

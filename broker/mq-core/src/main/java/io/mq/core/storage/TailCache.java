@@ -1,10 +1,8 @@
 package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
-import io.mq.batch.Slices;
 import io.mq.core.storage.LogTail.Run;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
@@ -26,11 +24,21 @@ final class TailCache {
     /** The approximate heap overhead of a cached batch. */
     private static final int OVERHEAD_BYTES = 200;
 
+    /**
+     * How much older than the newest batch an entry may be. At a low rate, the budget alone would keep thousands of
+     * entries, and copying them would take half of each young GC.
+     */
+    static final long AGE_MILLIS_MAX = 200;
+
     private final long bytesMax;
     private final Queue<CacheEntry> oldestFirst = new ArrayDeque<>();
     private long bytes;
 
     private record CacheEntry(LogTail tail, Run run) {
+
+        long appendTimeMillis() {
+            return run.batches().get(0).appendTimeMillis();
+        }
 
         int size() {
             return run.bytes() + run.batches().size() * OVERHEAD_BYTES;
@@ -64,31 +72,27 @@ final class TailCache {
 
     /** Returns as many batches as fit into one entry, which is none if the first is too large. */
     private List<RecordBatch> runFrom(List<RecordBatch> batches, int first) {
-        List<RecordBatch> run = new ArrayList<>();
-        long size = 0;
-        for (RecordBatch batch : batches.subList(first, batches.size())) {
-            size += batch.sizeInBytes() + OVERHEAD_BYTES;
+        int end = first;
+        for (long size = 0; end < batches.size(); end++) {
+            size += batches.get(end).sizeInBytes() + OVERHEAD_BYTES;
             if (size > bytesMax / ENTRIES_MIN) {
                 break;
             }
-            run.add(detached(batch));
         }
-        return List.copyOf(run);
-    }
-
-    /**
-     * Copies a batch if it is a small slice of a journal block or Raft entry. Caching the slice would keep the whole
-     * block or entry in memory.
-     */
-    private static RecordBatch detached(RecordBatch batch) {
-        return RecordBatch.wrap(Slices.detach(batch.bytes(), OVERHEAD_BYTES));
+        RecordBatch[] run = new RecordBatch[end - first];
+        for (int i = 0; i < run.length; i++) {
+            // A small slice of a journal block or Raft entry would keep the whole block or entry in memory.
+            run[i] = batches.get(first + i).detached(OVERHEAD_BYTES);
+        }
+        return List.of(run);
     }
 
     private void add(CacheEntry entry) {
         entry.tail.add(entry.run);
         oldestFirst.add(entry);
         bytes += entry.size();
-        while (bytes > bytesMax) {
+        while (bytes > bytesMax
+                || entry.appendTimeMillis() - oldestFirst.element().appendTimeMillis() > AGE_MILLIS_MAX) {
             CacheEntry oldest = oldestFirst.remove();
             oldest.tail.remove(oldest.run);
             bytes -= oldest.size();

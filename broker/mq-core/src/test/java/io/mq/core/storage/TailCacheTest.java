@@ -69,6 +69,17 @@ class TailCacheTest {
     }
 
     @Test
+    void oldBatchesAreEvictedWithinTheBudget() throws Exception {
+        LogFixture fixture = open(TEN_BATCHES).append(1).append(1);
+
+        fixture.append(LogFixture.TIME + 1 + TailCache.AGE_MILLIS_MAX, "later");
+        fixture.log().reveal();
+
+        assertThat(readTail(fixture, 0, 1000).isEmpty()).isTrue();
+        assertThat(readTail(fixture, 1, 1000).batches()).hasSize(2);
+    }
+
+    @Test
     void zeroBudgetDisablesTheCache() throws Exception {
         LogFixture fixture = open(0).append(50);
         assertThat(readTail(fixture, 49, 1000).isEmpty()).isTrue();

@@ -220,7 +220,8 @@ public final class EncryptionMaintenance {
         }
     }
 
-    private boolean isPending() {
+    /** Returns whether a new cluster still waits for encryption to start. Thread-safe. */
+    public boolean isPending() {
         return keyring.masterKeyId().isPresent()
                 && shards.catalog().state().isNew()
                 && shards.all().stream()
@@ -251,8 +252,7 @@ public final class EncryptionMaintenance {
                     .filter(key -> key.masterKeyId() != used.orElse(key.masterKeyId()))
                     .count();
         }
-        return new EncryptionStatus(
-                isComplete, isPending(), isReadable, plainBytes(), formerKeys, List.copyOf(problems));
+        return new EncryptionStatus(isComplete, isReadable, plainBytes(), formerKeys, List.copyOf(problems));
     }
 
     /**

@@ -105,9 +105,12 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
     }
 
     ProducerSequences with(RecordBatch batch) {
-        List<StoredBatch> more =
-                new ArrayList<>(recent.subList(Math.max(0, recent.size() - RECENT_MAX + 1), recent.size()));
-        more.add(new StoredBatch(batch.baseSequence(), batch.count(), batch.baseOffset()));
-        return new ProducerSequences(batch.baseSequence() + batch.count(), more);
+        StoredBatch[] more = new StoredBatch[Math.min(RECENT_MAX, recent.size() + 1)];
+        int kept = more.length - 1;
+        for (int i = 0; i < kept; i++) {
+            more[i] = recent.get(recent.size() - kept + i);
+        }
+        more[kept] = new StoredBatch(batch.baseSequence(), batch.count(), batch.baseOffset());
+        return new ProducerSequences(batch.baseSequence() + batch.count(), List.of(more));
     }
 }
