@@ -75,6 +75,8 @@ public final class BrokerMetrics implements BrokerListener {
             "mq_journal_placed_bytes",
             "Bytes of large batches fsynced directly to their segments instead of the journal.");
 
+    private final Counter directBytes = counter("mq_storage_direct_bytes", "Bytes written with direct I/O.");
+
     public BrokerMetrics() {
         JvmThreadsMetrics.builder().register(registry);
         JvmBufferPoolMetrics.builder().register(registry);
@@ -198,6 +200,10 @@ public final class BrokerMetrics implements BrokerListener {
         journalCommands.inc(commands);
         journalBytes.inc(bytes);
         placedBytes.inc(placed);
+    }
+
+    public void wroteWithDirectIo(int bytes) {
+        directBytes.inc(bytes);
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
 import io.mq.core.file.DiskProbe;
+import io.mq.core.file.NioDisk;
 import io.mq.core.session.Audit;
 import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.SessionConfig;
@@ -102,6 +103,7 @@ public class BrokerBean {
     @PostConstruct
     void start() {
         Deployment.startTimeoutThread();
+
         try {
             Config others = ConfigProvider.getConfig();
             configuration =
@@ -218,7 +220,10 @@ public class BrokerBean {
     }
 
     private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster) {
-        BrokerPlatform platform = BrokerPlatform.real(metrics);
+        NioDisk disk = configuration.get(StorageSettings.DIRECT_IO)
+                ? NioDisk.withDirectIo(metrics::wroteWithDirectIo)
+                : new NioDisk();
+        BrokerPlatform platform = BrokerPlatform.real(disk, metrics);
         SignInGuard.check(platform.disk(), configuration);
         if (cluster.isEmpty()) {
             ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());

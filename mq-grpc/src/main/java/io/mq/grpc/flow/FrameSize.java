@@ -19,6 +19,9 @@ public final class FrameSize {
      */
     public static final int MAX = 1 << 20;
 
+    /** The size up to which a stream's responses grow. The copies of a larger one would not fit the processor's cache. */
+    static final int STREAM_MAX = 512 << 10;
+
     private final BooleanSupplier isMemoryShort;
     private int size = MIN;
 
@@ -43,6 +46,6 @@ public final class FrameSize {
 
     /** Doubles the limit on the response size, up to the maximum. Called when the send buffer has drained. */
     public void drained() {
-        size = Math.min(MAX, size * 2);
+        size = Math.min(STREAM_MAX, size * 2);
     }
 }

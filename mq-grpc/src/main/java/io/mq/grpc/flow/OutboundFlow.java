@@ -75,7 +75,7 @@ public final class OutboundFlow {
      * Returns whether a message of this size may be sent now. If not, the call is queued for a reservation.
      *
      * <p>Only messages above a size threshold need a reservation. The threshold is normally {@link FrameSize#MAX}, the
-     * usual response size for a fast consumer. It drops when the {@link SendBuffers} are half full, and again when they
+     * largest response of ordinary messages. It drops when the {@link SendBuffers} are half full, and again when they
      * are nearly full. Otherwise, sending one message to many subscribers at once could overflow those buffers.
      */
     public boolean tryReserve(int bytes) {

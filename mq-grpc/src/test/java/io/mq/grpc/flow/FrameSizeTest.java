@@ -21,7 +21,7 @@ class FrameSizeTest {
         assertThat(size.next()).isEqualTo(FrameSize.MIN);
         size.sent(FrameSize.MIN, true);
         assertThat(size.next()).isEqualTo(2 * FrameSize.MIN);
-        assertThat(grow(size)).isEqualTo(FrameSize.MAX);
+        assertThat(grow(size)).isEqualTo(FrameSize.STREAM_MAX);
     }
 
     @Test
@@ -43,6 +43,6 @@ class FrameSizeTest {
         assertThat(size.next()).isEqualTo(FrameSize.MIN);
 
         isMemoryShort = false;
-        assertThat(size.next()).isEqualTo(FrameSize.MAX);
+        assertThat(size.next()).isEqualTo(FrameSize.STREAM_MAX);
     }
 }

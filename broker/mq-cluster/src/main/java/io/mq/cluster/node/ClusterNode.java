@@ -206,15 +206,17 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private void prepare(DataDirectory opened, boolean hasData, int entryBytesMax) {
         initialInfo = info(initialInfo.nodeId(), initialInfo.peerId(), hasData, shards());
-        ratis = new RatisNode(new RatisConfig(
-                initialInfo.peerId(),
-                opened.raft(),
-                config.raft().host(),
-                config.raft().port(),
-                entryBytesMax,
-                shards(),
-                config.electionTimeout(),
-                config.certificates()));
+        ratis = new RatisNode(
+                new RatisConfig(
+                        initialInfo.peerId(),
+                        opened.raft(),
+                        config.raft().host(),
+                        config.raft().port(),
+                        entryBytesMax,
+                        shards(),
+                        config.electionTimeout(),
+                        config.certificates()),
+                opened.disk());
     }
 
     // --- called once the shards are open ---

@@ -1,9 +1,11 @@
 package io.mq.cluster.ratis;
 
+import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -36,6 +38,12 @@ final class PayloadLog {
 
     private static final String SUFFIX = ".payloads";
 
+    /**
+     * A payload of at least this fraction of a file is written with direct I/O, since only a lagging follower or a restart
+     * reads it. For a smaller one, the extra wait for the device would outweigh the saved CPU time.
+     */
+    private static final int DIRECT_FRACTION = 64;
+
     private final Disk disk;
     private final Path directory;
     private final int fileBytes;
@@ -62,6 +70,7 @@ final class PayloadLog {
     /** The files that the last purge freed and that are still available for reuse. */
     private final Deque<Path> spares = new ArrayDeque<>();
 
+    private final DirectWriter direct = new DirectWriter();
     private long lastNumber;
 
     /** The first write or fsync failure, or null. Nothing is written after it, unless the disk was only full. */
@@ -158,11 +167,22 @@ final class PayloadLog {
         try (DiskFile out = disk.open(file.path)) {
             for (Unwritten each : batch) {
                 PayloadRecord record = new PayloadRecord(file.path, file.end(), each.entry, each.payload.size());
-                record.write(out, file.salt, each.payload);
+                write(out, record, record.encode(file.salt, each.payload));
                 file.records.add(record);
                 records.put(each.entry, record);
             }
             out.force();
+        }
+    }
+
+    private void write(DiskFile out, PayloadRecord record, List<ByteBuffer> parts) throws IOException {
+        long position = record.position();
+        if (record.length() >= fileBytes / DIRECT_FRACTION && direct.tryWrite(out, parts, position)) {
+            return;
+        }
+        for (ByteBuffer part : parts) {
+            out.writeFully(part.duplicate(), position);
+            position += part.remaining();
         }
     }
 

@@ -46,16 +46,15 @@ record PayloadRecord(Path file, long position, TermIndex entry, int length) {
         return position + HEADER_BYTES + length;
     }
 
-    /** Writes this record without an fsync. */
-    void write(DiskFile out, long salt, ByteString payload) throws IOException {
+    /** Returns the bytes of this record: its header and its payload. */
+    List<ByteBuffer> encode(long salt, ByteString payload) {
         ByteBuffer header = newHeader()
                 .putInt(0, MAGIC)
                 .putLong(SALT_AT, salt)
                 .putLong(TERM_AT, entry.getTerm())
                 .putLong(INDEX_AT, entry.getIndex())
                 .putInt(LENGTH_AT, length);
-        out.writeFully(header.putInt(CRC_AT, crcOf(header, payload)), position);
-        out.writeFully(payload.asReadOnlyByteBuffer(), position + HEADER_BYTES);
+        return List.of(header.putInt(CRC_AT, crcOf(header, payload)), payload.asReadOnlyByteBuffer());
     }
 
     /** Reads the payload. Returns empty if the record is corrupt or now belongs to a different entry. */

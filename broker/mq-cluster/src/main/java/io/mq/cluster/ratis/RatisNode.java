@@ -8,7 +8,6 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.Failures;
 import io.mq.core.file.Disk;
-import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,7 +54,7 @@ public final class RatisNode implements Closeable {
      */
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Disk disk = new NioDisk();
+    private final Disk disk;
     private final RatisConfig config;
     private final StateMachine.DataApi beforeFsync;
     private final ClientId client = ClientId.randomId();
@@ -76,12 +75,13 @@ public final class RatisNode implements Closeable {
         }
     }
 
-    public RatisNode(RatisConfig config) {
-        this(config, StateMachine.DataApi.DEFAULT);
+    public RatisNode(RatisConfig config, Disk disk) {
+        this(config, disk, StateMachine.DataApi.DEFAULT);
     }
 
     /** @param beforeFsync called before each fsync of a log's segment files */
-    RatisNode(RatisConfig config, StateMachine.DataApi beforeFsync) {
+    RatisNode(RatisConfig config, Disk disk, StateMachine.DataApi beforeFsync) {
+        this.disk = disk;
         this.config = config;
         this.beforeFsync = beforeFsync;
     }

@@ -110,6 +110,7 @@ class PayloadLogTest {
             }
         }
         assertThat(cuts[0]).isGreaterThan(300);
+        assertThat(disk.directBytes()).isPositive();
         assertHas(open(disk.afterPowerCut(Survival.NOTHING, random)), kept[0], kept[1]);
     }
 

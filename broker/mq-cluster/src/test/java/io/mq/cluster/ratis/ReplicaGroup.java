@@ -6,6 +6,7 @@ import io.mq.cluster.InParallel;
 import io.mq.cluster.LoopbackPorts;
 import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.core.command.LogPosition;
+import io.mq.core.file.NioDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournal;
 import io.mq.core.journal.RaftJournalConfig;
@@ -317,7 +318,7 @@ final class ReplicaGroup implements Closeable {
                 1,
                 electionTimeout,
                 certificates);
-        RatisNode node = new RatisNode(ratis, gate);
+        RatisNode node = new RatisNode(ratis, NioDisk.withDirectIo(bytes -> {}), gate);
         RecordingStateMachine machine = new RecordingStateMachine();
         JournalCounts counts = new JournalCounts();
         ShardReplica shard = new ShardReplica(node, SingleReplica.SHARD);

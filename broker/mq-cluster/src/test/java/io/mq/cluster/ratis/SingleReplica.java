@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.cluster.LoopbackPorts;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
+import io.mq.core.file.NioDisk;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftJournal;
@@ -56,6 +57,7 @@ final class SingleReplica {
                         1,
                         Duration.ofMillis(100),
                         Optional.empty()),
+                new NioDisk(),
                 gate);
         journal = RaftJournal.open(
                 config,

@@ -3,6 +3,7 @@ package io.mq.cluster.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.file.NioDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,15 +29,17 @@ class TakenLogPortTest {
     @Test
     void startFailsWhenRaftPortIsInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                RatisNode node = new RatisNode(new RatisConfig(
-                        "a",
-                        directory,
-                        "127.0.0.1",
-                        taken.getLocalPort(),
-                        1024,
-                        1,
-                        Duration.ofMillis(100),
-                        Optional.empty()))) {
+                RatisNode node = new RatisNode(
+                        new RatisConfig(
+                                "a",
+                                directory,
+                                "127.0.0.1",
+                                taken.getLocalPort(),
+                                1024,
+                                1,
+                                Duration.ofMillis(100),
+                                Optional.empty()),
+                        new NioDisk())) {
             assertThatThrownBy(() -> node.start(SingleReplica.CLUSTER))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("127.0.0.1:" + taken.getLocalPort());

@@ -3,6 +3,7 @@ package io.mq.core.file;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * An open file that is read and written at explicit positions. There is no shared file pointer, so readers and the
@@ -20,6 +21,8 @@ import java.nio.ByteBuffer;
  * unknown. Callers must not retry a failed fsync.
  */
 public interface DiskFile extends Closeable {
+
+    int PAGE_BYTES = 4 << 10;
 
     /**
      * Reads up to {@code target.remaining()} bytes.
@@ -41,6 +44,19 @@ public interface DiskFile extends Closeable {
     void truncate(long size) throws IOException;
 
     long size() throws IOException;
+
+    /**
+     * Opens this file a second time, for the aligned writes of a {@link DirectWriter}. This handle's {@link #force} covers
+     * them too. Returns empty if direct I/O is not possible.
+     */
+    default Optional<DiskFile> openDirect() {
+        return Optional.empty();
+    }
+
+    /** Returns the alignment that direct I/O needs for positions and lengths. It divides {@link #PAGE_BYTES}. */
+    default int blockBytes() {
+        return PAGE_BYTES;
+    }
 
     /** Writes all of {@code source}, looping on short writes. */
     default void writeFully(ByteBuffer source, long position) throws IOException {

@@ -13,36 +13,54 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** The production {@link Disk}, implemented with {@link FileChannel}. */
 public final class NioDisk implements Disk {
 
     /**
-     * The maximum size of a single read or write with a heap buffer. The JDK copies heap buffers through a temporary
+     * The maximum size of a single write with a heap buffer. The JDK copies heap buffers through a temporary
      * direct buffer, which it caches per thread. Without this limit, the largest messages would pin 128 MiB per thread.
      */
-    private static final int COPIED_BYTES_MAX = 8 << 20;
+    private static final int WRITE_BYTES_MAX = 8 << 20;
+
+    /** The same limit for reads. It is small enough for the temporary buffer to stay in the processor's cache. */
+    private static final int READ_BYTES_MAX = 128 << 10;
 
     /** The options for opening existing files. */
     private final Set<StandardOpenOption> access;
 
+    /** Receives the size of each direct write. Null if direct I/O is off. */
+    private final IntConsumer onDirectWrite;
+
     public NioDisk() {
-        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), null);
     }
 
-    private NioDisk(Set<StandardOpenOption> access) {
+    private NioDisk(Set<StandardOpenOption> access, IntConsumer onDirectWrite) {
         this.access = access;
+        this.onDirectWrite = onDirectWrite;
+    }
+
+    /** Creates a disk whose files support {@link DiskFile#openDirect} where the file system does. */
+    public static NioDisk withDirectIo(IntConsumer onDirectWrite) {
+        return new NioDisk(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), onDirectWrite);
+    }
+
+    private Object keyOf(Path file) {
+        return onDirectWrite == null ? null : DirectChannels.keyOf(file);
     }
 
     /** Creates a disk that opens existing files read-only, for callers that may lack write permission. */
     public static NioDisk readOnly() {
-        return new NioDisk(Set.of(StandardOpenOption.READ));
+        return new NioDisk(Set.of(StandardOpenOption.READ), null);
     }
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        return new NioFile(file, FileChannel.open(file, access));
+        // Read the key first. If the file is replaced in between, the key then matches nothing.
+        return new NioFile(file, keyOf(file), FileChannel.open(file, access), false);
     }
 
     @Override
@@ -78,10 +96,9 @@ public final class NioDisk implements Disk {
     @Override
     public DiskFile create(Path file) throws IOException {
         try {
-            return new NioFile(
-                    file,
-                    FileChannel.open(
-                            file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW));
+            FileChannel channel = FileChannel.open(
+                    file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+            return new NioFile(file, keyOf(file), channel, false);
         } catch (IOException e) {
             throw translated(file, e);
         }
@@ -167,11 +184,28 @@ public final class NioDisk implements Disk {
         return DiskFullException.isDiskFull(e, file) ? new DiskFullException(file, e) : e;
     }
 
-    private record NioFile(Path path, FileChannel channel) implements DiskFile {
+    private final class NioFile implements DiskFile {
+
+        private final Path path;
+        private final Object key;
+        private final FileChannel channel;
+        private final boolean isDirect;
+
+        NioFile(Path path, Object key, FileChannel channel, boolean isDirect) {
+            this.path = path;
+            this.key = key;
+            this.channel = channel;
+            this.isDirect = isDirect;
+        }
+
+        @Override
+        public Optional<DiskFile> openDirect() {
+            return DirectChannels.open(path, key).map(direct -> new NioFile(path, key, direct, true));
+        }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            int limit = narrowed(target);
+            int limit = narrowed(target, READ_BYTES_MAX);
             try {
                 return channel.read(target, position);
             } finally {
@@ -181,9 +215,13 @@ public final class NioDisk implements Disk {
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
-            int limit = narrowed(source);
+            int limit = narrowed(source, WRITE_BYTES_MAX);
             try {
-                return channel.write(source, position);
+                int written = channel.write(source, position);
+                if (isDirect) {
+                    onDirectWrite.accept(written);
+                }
+                return written;
             } catch (IOException e) {
                 throw translated(path, e);
             } finally {
@@ -191,11 +229,11 @@ public final class NioDisk implements Disk {
             }
         }
 
-        /** Limits a heap buffer to {@link #COPIED_BYTES_MAX} remaining bytes, and returns the previous limit. */
-        private static int narrowed(ByteBuffer buffer) {
+        /** Limits a heap buffer to {@code bytesMax} remaining bytes, and returns the previous limit. */
+        private static int narrowed(ByteBuffer buffer, int bytesMax) {
             int limit = buffer.limit();
-            if (!buffer.isDirect() && buffer.remaining() > COPIED_BYTES_MAX) {
-                buffer.limit(buffer.position() + COPIED_BYTES_MAX);
+            if (!buffer.isDirect() && buffer.remaining() > bytesMax) {
+                buffer.limit(buffer.position() + bytesMax);
             }
             return limit;
         }

@@ -2,6 +2,8 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.DirectWriter;
+import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.task.Action;
@@ -26,6 +28,9 @@ import java.util.function.ToLongFunction;
  * <p>One thread writes. Any number of threads may read the first {@link #size()} bytes.
  */
 final class LogSegment {
+
+    /** How much is read without knowing whether the batches fit. */
+    private static final int READ_AHEAD_BYTES = 64 << 10;
 
     private final OpenFiles files;
     private final Path directory;
@@ -163,6 +168,22 @@ final class LogSegment {
     void write(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
         synchronized (appendLock) {
             append(batches, writeBuffer);
+        }
+    }
+
+    /** Like {@link #write}, but with direct I/O. Returns false if that is not possible. */
+    boolean tryWrite(List<RecordBatch> batches, DirectWriter writer) throws IOException {
+        synchronized (appendLock) {
+            try (OpenFiles.Lease lease = acquireForAppend()) {
+                lease.markDirty();
+                int position = written;
+                if (!writer.tryWrite(
+                        lease.file(), batches.stream().map(RecordBatch::bytes).toList(), position)) {
+                    return false;
+                }
+                written = position + LogSlice.sizeOf(batches);
+                return true;
+            }
         }
     }
 
@@ -311,7 +332,8 @@ final class LogSegment {
             int length = Math.min(Math.max(bytesMax, RecordBatch.HEADER_BYTES), end - from);
             // A short read is not an error yet, because the batches before a truncation are intact.
             ByteBuffer bytes = buffers.apply(length);
-            if (lease.file().readFully(bytes, from) < Math.min(length, RecordBatch.HEADER_BYTES)) {
+            readWhileBatchesFit(lease.file(), from, bytes);
+            if (bytes.position() < Math.min(length, RecordBatch.HEADER_BYTES)) {
                 throw endsEarly(from + bytes.position(), end);
             }
             bytes.flip();
@@ -324,6 +346,23 @@ final class LogSegment {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             return sliceOf(readAt(lease, from, buffers.apply(first)), from, cursor);
         }
+    }
+
+    /** Fills a buffer, but stops early at a batch that does not fit, whose bytes the next read would fetch again. */
+    private static void readWhileBatchesFit(DiskFile source, int from, ByteBuffer bytes) throws IOException {
+        int length = bytes.limit();
+        int nextBatch = 0;
+        do {
+            int wanted = Math.max(bytes.position() + READ_AHEAD_BYTES, nextBatch + RecordBatch.HEADER_BYTES);
+            source.readFully(bytes.limit(Math.min(length, wanted)), (long) from + bytes.position());
+            while (nextBatch + RecordBatch.HEADER_BYTES <= bytes.position()) {
+                int batchBytes = RecordBatch.frameSize(bytes, nextBatch);
+                if (batchBytes < 0 || batchBytes > length - nextBatch) {
+                    return;
+                }
+                nextBatch += batchBytes;
+            }
+        } while (!bytes.hasRemaining() && bytes.position() < length);
     }
 
     private LogSlice sliceOf(ByteBuffer bytes, int position, LogCursor cursor) throws CorruptFileException {

@@ -1,11 +1,12 @@
 package io.mq.core.storage;
 
+import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The resources that partition logs share. Only the state machine thread may use the write buffer and the tail cache.
+ * The resources that partition logs share. Only the state machine thread may use the writers and the tail cache.
  *
  * @param writeBuffer the buffer in which small batches are combined into one write
  * @param tails the cache of the newest batches
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public record LogStorage(
         OpenFiles files,
         ByteBuffer writeBuffer,
+        DirectWriter direct,
         TailCache tails,
         AtomicReference<SegmentCache> cache,
         DamagedSegments damaged) {
@@ -26,6 +28,7 @@ public record LogStorage(
         return new LogStorage(
                 new OpenFiles(disk, openFilesMax),
                 ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES),
+                new DirectWriter(),
                 new TailCache(tailBytesMax),
                 new AtomicReference<>(),
                 new DamagedSegments());

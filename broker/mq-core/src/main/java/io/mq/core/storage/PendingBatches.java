@@ -1,10 +1,12 @@
 package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.file.DirectWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -28,7 +30,7 @@ final class PendingBatches {
         }
 
         List<RecordBatch> unwritten() {
-            return batches.subList(written, batches.size());
+            return written == 0 ? batches : batches.subList(written, batches.size());
         }
     }
 
@@ -55,10 +57,14 @@ final class PendingBatches {
      *
      * @param onWritten called for each segment that was written to
      */
-    void write(ByteBuffer writeBuffer, Consumer<LogSegment> onWritten) throws IOException {
+    void write(ByteBuffer writeBuffer, Optional<DirectWriter> direct, Consumer<LogSegment> onWritten)
+            throws IOException {
         for (SegmentBatches pending : bySegment) {
-            if (!pending.unwritten().isEmpty()) {
-                pending.segment.write(pending.unwritten(), writeBuffer);
+            List<RecordBatch> batches = pending.unwritten();
+            if (!batches.isEmpty()) {
+                if (direct.isEmpty() || !pending.segment.tryWrite(batches, direct.get())) {
+                    pending.segment.write(batches, writeBuffer);
+                }
                 onWritten.accept(pending.segment);
                 pending.written = pending.batches.size();
             }

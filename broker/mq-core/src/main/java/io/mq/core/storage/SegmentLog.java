@@ -2,6 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.memory.ReadPool;
@@ -61,6 +62,12 @@ public final class SegmentLog {
 
     /** The appended batches that readers cannot see yet, or null if none. Used only by the state machine thread. */
     private PendingBatches pending;
+
+    /** Whether a reader has used the segment files since the last large write. */
+    private volatile boolean wasRead;
+
+    /** The size of the large writes since {@link #wasRead} was last set. Used only by the state machine thread. */
+    private long unreadBytes;
 
     private final LogTail tail = new LogTail();
     private final OffsetRanges withoutTtl = new OffsetRanges();
@@ -248,7 +255,7 @@ public final class SegmentLog {
         if (pending == null) {
             return true;
         }
-        if (!write()) {
+        if (!write(Optional.empty())) {
             return false;
         }
         pending.makeVisible(tail, storage.tails());
@@ -258,10 +265,10 @@ public final class SegmentLog {
     }
 
     /** Writes the pending batches to their segments. Returns false if the disk is full. */
-    private boolean write() throws IOException {
+    private boolean write(Optional<DirectWriter> direct) throws IOException {
         try {
             createDirectory();
-            pending.write(storage.writeBuffer(), this::addUnforced);
+            pending.write(storage.writeBuffer(), direct, this::addUnforced);
             return true;
         } catch (DiskFullException e) {
             return false;
@@ -276,7 +283,8 @@ public final class SegmentLog {
      */
     public List<RecordBatch> forceIntoSegment(int bytesMin) throws IOException {
         List<RecordBatch> batches = pending.unwritten();
-        if (LogSlice.sizeOf(batches) < bytesMin || !write()) {
+        int bytes = LogSlice.sizeOf(batches);
+        if (bytes < bytesMin || !write(directWriterFor(bytes))) {
             return List.of();
         }
         List<LogSegment> written = pending.segments();
@@ -286,6 +294,16 @@ public final class SegmentLog {
         forceDirectoryEntries(written);
         storage.files().requireNoFailedForce();
         return batches;
+    }
+
+    /** Readers need the page cache, so it is bypassed only after a segment's worth of data without a read from the files. */
+    private Optional<DirectWriter> directWriterFor(int bytes) {
+        if (wasRead) {
+            wasRead = false;
+            unreadBytes = 0;
+        }
+        unreadBytes += bytes;
+        return unreadBytes - bytes >= segmentBytes ? Optional.of(storage.direct()) : Optional.empty();
     }
 
     private void forceDirectoryEntries(List<LogSegment> written) throws IOException {
@@ -405,6 +423,7 @@ public final class SegmentLog {
             if (tier.skipGap(offset) > offset) {
                 throw CorruptFileException.ofKnownGap(directory, offset, tier.skipGap(offset));
             }
+            wasRead = true;
             IOException failure = null;
             try {
                 LogSlice slice = segment.read(cursor, bytesMax, buffers);

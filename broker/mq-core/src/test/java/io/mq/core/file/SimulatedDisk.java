@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -29,6 +30,8 @@ import java.util.stream.Stream;
  * <p>Thread-safe: one lock guards all state.
  */
 public final class SimulatedDisk implements Disk {
+
+    static final int BLOCK_BYTES = 64;
 
     /** The operations that modify the disk. */
     public enum Operation {
@@ -86,6 +89,7 @@ public final class SimulatedDisk implements Disk {
     private final Set<Path> locks = new HashSet<>();
 
     private Hook hook = (operation, path) -> {};
+    private final LongAdder directBytes = new LongAdder();
     private long capacity = Long.MAX_VALUE;
     private RandomGenerator shortWrites;
 
@@ -188,6 +192,10 @@ public final class SimulatedDisk implements Disk {
         names.remove(file);
         durableNames.remove(file);
         pendingNames.values().forEach(changes -> changes.removeIf(change -> change.name.equals(file)));
+    }
+
+    public long directBytes() {
+        return directBytes.sum();
     }
 
     public synchronized long usedBytes() {
@@ -352,6 +360,28 @@ public final class SimulatedDisk implements Disk {
     }
 
     private final class SimulatedFile implements DiskFile {
+
+        /** Small blocks let small batches reach direct I/O. Like cached writes, direct writes need an fsync. */
+        @Override
+        public Optional<DiskFile> openDirect() {
+            return Optional.of(new ForwardingDisk.ForwardingFile(this) {
+                @Override
+                public int blockBytes() {
+                    return BLOCK_BYTES;
+                }
+
+                @Override
+                public int write(ByteBuffer source, long position) throws IOException {
+                    if (position % BLOCK_BYTES != 0 || source.remaining() % BLOCK_BYTES != 0) {
+                        throw new AssertionError("a direct write of %d bytes at %d is not aligned"
+                                .formatted(source.remaining(), position));
+                    }
+                    int written = super.write(source, position);
+                    directBytes.add(written);
+                    return written;
+                }
+            });
+        }
 
         private final Path path;
         private final Inode inode;

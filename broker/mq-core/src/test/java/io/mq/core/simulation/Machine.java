@@ -319,6 +319,11 @@ final class Machine {
         protected DiskFile opened(Path path, DiskFile file) {
             return new ForwardingFile(file) {
                 @Override
+                public Optional<DiskFile> openDirect() {
+                    return file.openDirect();
+                }
+
+                @Override
                 public void force() throws IOException {
                     delay(30);
                     super.force();

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.Records;
+import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
 import io.mq.core.file.SimulatedDisk;
 import java.io.IOException;
@@ -59,6 +60,7 @@ public final class LogFixture {
         LogStorage storage = new LogStorage(
                 new OpenFiles(seen, 16),
                 ByteBuffer.allocate(700),
+                new DirectWriter(),
                 new TailCache(tailBytesMax),
                 new AtomicReference<>(),
                 new DamagedSegments());

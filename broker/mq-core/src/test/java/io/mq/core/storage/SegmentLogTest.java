@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Seeds;
+import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -347,5 +348,23 @@ class SegmentLogTest {
 
         assertThat(operations).filteredOn(Operation.FORCE::equals).hasSize(2);
         assertThat(operations).doesNotContain(Operation.FORCE_DIRECTORY);
+    }
+
+    @Test
+    void readStopsAtABatchThatDoesNotFit() throws Exception {
+        SimulatedDisk disk = new SimulatedDisk();
+        LogFixture large = LogFixture.open(disk, disk, 1 << 20, LogState.NEW);
+        for (int i = 0; i < 3; i++) {
+            large.append(LogFixture.TIME, "x".repeat(200_000));
+        }
+        large.log().reveal();
+        byte[] buffer = new byte[500_000];
+
+        LogSlice slice = large.log().read(new LogCursor(0), buffer.length, bytes -> ByteBuffer.wrap(buffer));
+
+        assertThat(slice.batches()).hasSize(2);
+        assertThat(buffer[slice.sizeInBytes() + 1000])
+                .as("a byte of the third batch")
+                .isZero();
     }
 }

@@ -31,8 +31,12 @@ public record BrokerPlatform(
 
     /** Returns a platform that uses the real file system and the system clocks. */
     public static BrokerPlatform real(BrokerListener listener) {
+        return real(new NioDisk(), listener);
+    }
+
+    public static BrokerPlatform real(NioDisk disk, BrokerListener listener) {
         return new BrokerPlatform(
-                new NioDisk(),
+                disk,
                 InstantSource.system(),
                 System::nanoTime,
                 new SecureRandom(),

@@ -25,7 +25,11 @@ class PowerCutTest {
     @ParameterizedTest
     @EnumSource(Survival.class)
     void acknowledgedDataSurvivesPowerCutAtEveryOperation(Survival survival) throws Exception {
-        cutAtEveryOperation(survival, new SimulatedDisk(), SEED, RECORDS);
+        SimulatedDisk disk = new SimulatedDisk();
+
+        cutAtEveryOperation(survival, disk, SEED, RECORDS);
+
+        assertThat(disk.directBytes()).as("bytes written with direct I/O").isPositive();
     }
 
     @Test

@@ -1,0 +1,77 @@
+package io.mq.core.file;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Opens files for direct I/O where the file system is known to support it. Thread-safe. */
+final class DirectChannels {
+
+    private static final Logger LOG = System.getLogger(DirectChannels.class.getName());
+
+    /** These keep the page cache consistent with direct writes. Others ignore the option, or restrict mixing the two. */
+    private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
+
+    /** The result for each device, because finding a file system's type reads the whole mount table. */
+    private static final Map<Object, Boolean> IS_SUPPORTED = new ConcurrentHashMap<>();
+
+    private DirectChannels() {}
+
+    /**
+     * @param fileKey identifies the file that the path must still lead to; null forbids direct I/O
+     * @return empty if the file system refuses, or if the file has been deleted or replaced
+     */
+    static Optional<FileChannel> open(Path file, Object fileKey) {
+        try {
+            if (fileKey == null || !isSupported(file)) {
+                return Optional.empty();
+            }
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+            if (fileKey.equals(keyOf(file))) {
+                return Optional.of(channel);
+            }
+            channel.close();
+        } catch (IOException | UnsupportedOperationException | LinkageError e) {
+            // An application server can hide the JDK's extended options, which causes the LinkageError.
+            LOG.log(Level.DEBUG, () -> "Cannot open " + file + " for direct I/O", e);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the device and inode of a file, or null if they are unknown. */
+    static Object keyOf(Path file) {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private static boolean isSupported(Path file) throws IOException {
+        Object device = Files.getAttribute(file, "unix:dev");
+        if (!IS_SUPPORTED.containsKey(device)) {
+            FileStore store = Files.getFileStore(file);
+            boolean isSupported =
+                    FILE_SYSTEMS.contains(store.type()) && DiskFile.PAGE_BYTES % store.getBlockSize() == 0;
+            IS_SUPPORTED.put(device, isSupported);
+            LOG.log(
+                    Level.INFO,
+                    "Large writes to {0} ({1}) use {2}",
+                    store.name(),
+                    store.type(),
+                    isSupported ? "direct I/O" : "the page cache");
+        }
+        return IS_SUPPORTED.get(device);
+    }
+}

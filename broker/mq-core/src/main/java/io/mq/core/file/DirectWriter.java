@@ -1,0 +1,72 @@
+package io.mq.core.file;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Writes large amounts with direct I/O, which spares the kernel the work of filling the page cache and writing it back.
+ *
+ * <p>Direct I/O transfers only whole blocks. A partial first or last block therefore goes through the page cache, so
+ * that no byte is padded or rewritten, and the file looks as it would after an ordinary write:
+ *
+ * <pre>
+ * blocks  |········|········|········|········|
+ * write        cccc dddddddd dddddddd cc            c: page cache, d: direct
+ * </pre>
+ *
+ * <p>The data is durable only after {@link DiskFile#force}. One thread at a time may write.
+ */
+public final class DirectWriter {
+
+    /** Each direct write waits for the device, so smaller ones lower the throughput. */
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** Null until the first direct write. */
+    private ByteBuffer buffer;
+
+    /**
+     * Writes the sources one after the other.
+     *
+     * @return false if the file does not allow direct I/O; nothing has then been written
+     */
+    public boolean tryWrite(DiskFile file, List<ByteBuffer> sources, long position) throws IOException {
+        Optional<DiskFile> opened = file.openDirect();
+        if (opened.isEmpty()) {
+            return false;
+        }
+        if (buffer == null) {
+            buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + DiskFile.PAGE_BYTES - 1)
+                    .alignedSlice(DiskFile.PAGE_BYTES);
+        }
+        try (DiskFile direct = opened.get()) {
+            long at = position;
+            // The first piece ends at a block boundary, so that all later pieces start at one.
+            buffer.clear().limit(Math.floorMod(-position, direct.blockBytes()));
+            for (ByteBuffer source : sources) {
+                for (int from = source.position(); from < source.limit(); ) {
+                    int bytes = Math.min(source.limit() - from, buffer.remaining());
+                    buffer.put(source.slice(from, bytes));
+                    from += bytes;
+                    if (!buffer.hasRemaining()) {
+                        at += drain(file, direct, at);
+                    }
+                }
+            }
+            drain(file, direct, at);
+        }
+        return true;
+    }
+
+    private int drain(DiskFile cached, DiskFile direct, long position) throws IOException {
+        int bytes = buffer.position();
+        int wholeBlocks = bytes - bytes % direct.blockBytes();
+        // The rest of a short write may be unaligned, so it goes through the page cache too.
+        int written = wholeBlocks == 0 ? 0 : direct.write(buffer.slice(0, wholeBlocks), position);
+
+        cached.writeFully(buffer.slice(written, bytes - written), position + written);
+        buffer.clear();
+        return bytes;
+    }
+}
