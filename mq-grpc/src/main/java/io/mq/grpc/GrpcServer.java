@@ -100,7 +100,7 @@ public final class GrpcServer implements Closeable {
     /** The page size of Channelz list responses. */
     private static final int CHANNELZ_PAGE = 100;
 
-    private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration OWN_CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final Broker broker;
     private final Server server;
@@ -286,7 +286,7 @@ public final class GrpcServer implements Closeable {
      * Calls this server's own health service without waiting. The first call and the first forwarded call load several
      * hundred classes, and on a follower they would otherwise come in the middle of a failover.
      */
-    Future<?> warmUp() {
+    Future<?> loadForwardingClasses() {
         InetSocketAddress bound = addresses().get(0);
         InetSocketAddress own = bound.getAddress().isAnyLocalAddress()
                 ? new InetSocketAddress(InetAddress.getLoopbackAddress(), bound.getPort())
@@ -295,7 +295,7 @@ public final class GrpcServer implements Closeable {
                 new NodeAddresses(broker.status().nodeId(), NetUtil.toSocketAddressString(own), "", true, ""),
                 loops.currentOrNext());
         var response = HealthGrpc.newFutureStub(channel)
-                .withDeadlineAfter(WARM_UP_TIMEOUT)
+                .withDeadlineAfter(OWN_CALL_TIMEOUT)
                 .check(HealthCheckRequest.getDefaultInstance());
         response.addListener(channel::shutdownNow, Runnable::run);
         return response;

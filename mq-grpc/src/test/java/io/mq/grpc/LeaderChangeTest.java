@@ -73,8 +73,8 @@ class LeaderChangeTest {
     }
 
     @Test
-    void warmUpNeedsNoLeaderAndIsNotCountedAsForwarded() {
-        assertThat(node.server().warmUp()).succeedsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    void loadingForwardingClassesNeedsNoLeaderAndIsNotCountedAsForwarded() {
+        assertThat(node.server().loadForwardingClasses()).succeedsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(node.broker().status().counters().forwarded().calls()).isZero();
     }
 

@@ -59,11 +59,11 @@ final class FrameClient {
                 ByteBuffer.allocate(4).putInt(WINDOW_BYTES).array());
     }
 
-    /** Starts equal unary calls. */
+    /** Starts equal unary calls. Only a single call gets a deadline, so that the server sees calls with and without. */
     <Q extends MessageLite> void call(MethodDescriptor<Q, ?> method, Q request, int times) throws IOException {
         byte[] message = frame(request);
         Http2Headers headers = requestHeaders(method);
-        // Only some clients set a deadline.
+
         byte[] block = encode(times == 1 ? headers.add("grpc-timeout", TIMEOUT_MILLIS + "m") : headers);
         for (int i = 0; i < times; i++) {
             // The first block has put all headers into HPACK's table, so the later blocks are equal.
@@ -73,7 +73,7 @@ final class FrameClient {
         }
     }
 
-    /** Starts a call that is not awaited, and returns its stream id. */
+    /** Starts a call that stays open until the server stops, and returns its stream id. */
     int open(MethodDescriptor<?, ?> method) throws IOException {
         return open(encode(requestHeaders(method)));
     }
@@ -98,7 +98,7 @@ final class FrameClient {
             byte[] payload = in.readNBytes(lengthAndType >>> Byte.SIZE);
             byte type = (byte) lengthAndType;
             switch (type) {
-                case Http2FrameTypes.HEADERS -> openCalls -= flags & Http2Flags.END_STREAM;
+                case Http2FrameTypes.HEADERS -> openCalls -= (flags & Http2Flags.END_STREAM) == 0 ? 0 : 1;
                 case Http2FrameTypes.SETTINGS, Http2FrameTypes.PING -> {
                     if (flags != Http2Flags.ACK) {
                         write(type, Http2Flags.ACK, 0, type == Http2FrameTypes.PING ? payload : new byte[0]);

@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
 /** A scratch broker with its own gRPC server. It shares no data, threads, memory budget or metrics with the node. */
 final class WarmUp {
 
-    /** The server has no authentication, so it accepts only the warm-up's own connection. */
+    /** The server has no authentication, so it accepts one connection, and closes if the warm-up cannot have it. */
     private static final Map<String, String> SETTINGS = Map.of(
             "mq.addr", "127.0.0.1:0",
             "mq.grpc.connections-max", "1",
@@ -38,8 +38,11 @@ final class WarmUp {
         return ScratchBroker.open(directory, SETTINGS, BUDGET_BYTES);
     }
 
-    /** @param continues is asked before each round, with the number of rounds so far */
-    static void run(ScratchBroker scratch, IntPredicate continues) throws IOException {
+    /**
+     * @param continues is asked before each round, with the number of rounds so far
+     * @return the number of rounds
+     */
+    static int run(ScratchBroker scratch, IntPredicate continues) throws IOException {
         Configuration configuration = scratch.configuration();
         Sessions sessions = new Sessions(
                 scratch.broker(),
@@ -53,9 +56,11 @@ final class WarmUp {
                         GrpcServer.start(GrpcConfig.from(configuration), scratch.broker(), sessions, NodeTls.NONE)) {
             socket.connect(server.addresses().get(0));
             WarmUpTraffic traffic = new WarmUpTraffic(new FrameClient(socket));
-            for (int rounds = 0; continues.test(rounds); rounds++) {
+            int rounds = 0;
+            for (; continues.test(rounds); rounds++) {
                 traffic.runRound();
             }
+            return rounds;
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.mq.grpc.warmup;
 
 import io.mq.core.broker.ScratchBroker;
+import io.mq.core.broker.ShutdownStarted;
 import io.mq.core.broker.shard.BrokerThreads;
+import io.mq.core.error.StartupReport;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
@@ -42,34 +44,53 @@ public class WarmUpExtension implements Extension {
         if (directory != null) {
             thread = BrokerThreads.named("mq-warm-up").newThread(() -> run(Path.of(directory)));
             thread.start();
+            StartupReport.onFailure(() -> stop(DURATION_MAX));
         }
     }
 
-    /** Holds back the real broker, because two threads that initialize mutually dependent classes can deadlock. */
+    /**
+     * Lets the two brokers open one after the other. That code expects one thread, and two threads can deadlock in the
+     * static initializers of classes that refer to each other.
+     */
     void awaitScratchServer(@Observes AfterDeploymentValidation event) throws InterruptedException {
         if (thread != null && !initialized.await(DURATION_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
             isStopping = true;
         }
     }
 
-    void stop(@Observes BeforeShutdown event) throws InterruptedException {
+    void beginStopping(@Observes ShutdownStarted event) {
         isStopping = true;
-        if (thread != null) {
-            thread.join(STOP_TIMEOUT.toMillis());
+    }
+
+    void finishStopping(@Observes BeforeShutdown event) {
+        stop(STOP_TIMEOUT);
+    }
+
+    /** Waits for the warm-up, which can load no more classes after an undeployment. */
+    private void stop(Duration timeout) {
+        isStopping = true;
+        try {
+            if (thread != null) {
+                thread.join(timeout.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
     private void run(Path directory) {
         long start = System.nanoTime();
         try (ScratchBroker scratch = WarmUp.openBroker(directory)) {
-            WarmUp.run(scratch, rounds -> {
+            int completed = WarmUp.run(scratch, rounds -> {
                 initialized.countDown();
                 return rounds < ROUNDS && !isStopping && System.nanoTime() - start < DURATION_MAX.toNanos();
             });
             LOG.log(
-                    Level.DEBUG,
-                    "The warm-up took {0} ms",
-                    Duration.ofNanos(System.nanoTime() - start).toMillis());
+                    Level.INFO,
+                    "The warm-up took {0} ms for {1} of {2} rounds",
+                    Duration.ofNanos(System.nanoTime() - start).toMillis(),
+                    completed,
+                    ROUNDS);
         } catch (IOException | RuntimeException e) {
             LOG.log(Level.WARNING, "The warm-up failed, so the first calls will be slower: {0}", e.toString());
         } finally {

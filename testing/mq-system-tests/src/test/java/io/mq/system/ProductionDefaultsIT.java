@@ -24,10 +24,8 @@ class ProductionDefaultsIT {
     @Test
     void warmUpLeavesNoTraceAndDirectWritesSurviveAKill(@TempDir Path directory) throws Exception {
         assumeTrue(Runtime.getRuntime().availableProcessors() > 1);
-        ServerOptions options = ServerOptions.in(directory)
-                .asShipped()
-                .with("mq.log-level", "debug")
-                .with("mq.storage.segment-bytes", "1MiB");
+        ServerOptions options = ServerOptions.in(directory).asShipped().with("mq.storage.segment-bytes", "1MiB");
+
         try (ServerProcess server = ServerProcess.start(options);
                 TestClient client = new TestClient(server.grpcAddress())) {
             await().atMost(Duration.ofMinutes(2))

@@ -39,10 +39,10 @@ final class PayloadLog {
     private static final String SUFFIX = ".payloads";
 
     /**
-     * A payload of at least this fraction of a file is written with direct I/O, since only a lagging follower or a restart
-     * reads it. For a smaller one, the extra wait for the device would outweigh the saved CPU time.
+     * A payload of at least the file size divided by this number (256 KiB on a node) is written with direct I/O, since only
+     * a lagging follower or a restart reads it. For a smaller one, the wait for the device would outweigh the saved CPU time.
      */
-    private static final int DIRECT_FRACTION = 64;
+    private static final int DIRECT_DIVISOR = 64;
 
     private final Disk disk;
     private final Path directory;
@@ -177,7 +177,12 @@ final class PayloadLog {
 
     private void write(DiskFile out, PayloadRecord record, List<ByteBuffer> parts) throws IOException {
         long position = record.position();
-        if (record.length() >= fileBytes / DIRECT_FRACTION && direct.tryWrite(out, parts, position)) {
+        long lastPage = record.end() - record.end() % DiskFile.PAGE_BYTES;
+        if (lastPage >= position && lastPage + DiskFile.PAGE_BYTES <= out.size()) {
+            // A recycled file may not be cached, and the kernel would read a stale page before writing a part of it.
+            out.writeFully(ByteBuffer.allocate(DiskFile.PAGE_BYTES), lastPage);
+        }
+        if (record.length() >= fileBytes / DIRECT_DIVISOR && direct.tryWrite(out, parts, position)) {
             return;
         }
         for (ByteBuffer part : parts) {

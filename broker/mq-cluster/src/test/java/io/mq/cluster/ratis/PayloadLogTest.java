@@ -115,6 +115,23 @@ class PayloadLogTest {
     }
 
     @Test
+    void paddingInARecycledFileSparesAcknowledgedPayloads() throws IOException {
+        log = PayloadLog.open(disk, DIRECTORY, 12 * PAYLOAD_BYTES, Runnable::run);
+        append(1, 12);
+        log.releaseBefore(13);
+        Random random = new Random(32);
+        long[] last = {12};
+        disk.setHook((operation, path) -> assertHas(open(disk.afterPowerCut(Survival.SOME, random)), 13, last[0]));
+
+        for (; last[0] < 24; last[0]++) {
+            append(last[0] + 1, last[0] + 1);
+        }
+
+        assertThat(disk.files()).hasSize(1);
+        assertHas(open(disk.afterPowerCut(Survival.NOTHING, random)), 13, 24);
+    }
+
+    @Test
     void entryOfLaterTermCanReuseTruncatedIndex() throws IOException {
         TermIndex later = TermIndex.valueOf(2, 2);
         append(1, 3);

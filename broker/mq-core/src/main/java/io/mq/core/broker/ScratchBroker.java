@@ -12,6 +12,7 @@ import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,6 +32,9 @@ public record ScratchBroker(Broker broker, Configuration configuration) implemen
         all.put(StorageSettings.FREE_BYTES_MIN.key(), "0");
         Configuration configuration = Configuration.read(all.keySet(), key -> Optional.ofNullable(all.get(key)));
         BrokerPlatform platform = BrokerPlatform.real(BrokerListener.NONE);
+        if (!platform.disk().list(directory).isEmpty()) {
+            throw new DirectoryNotEmptyException(directory.toString());
+        }
         try {
             return new ScratchBroker(
                     Broker.open(BrokerConfig.from(configuration, heapBytes), platform, path -> new NoStore()),

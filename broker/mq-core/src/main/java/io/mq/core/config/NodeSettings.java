@@ -89,7 +89,7 @@ public final class NodeSettings {
             "boolean",
             "true",
             "true or false",
-            "Whether the node runs gRPC traffic against a temporary broker while it starts, so that its first clients meet compiled code. Ignored on a stock Payara server.",
+            "Whether the node runs gRPC traffic against a temporary broker while it starts, which makes its first calls faster. Ignored on a stock Payara server.",
             Parsers::trueOrFalse);
 
     public static final Setting<Duration> UPGRADE_DELAY = GROUP.duration(

@@ -45,7 +45,7 @@ public final class StorageSettings {
             "boolean",
             "true",
             "true or false",
-            "Whether large writes bypass the page cache on ext4 and XFS, which saves CPU time. It applies to the Raft log, and on a single node to partitions that no consumer is reading.",
+            "Whether large writes bypass the page cache on ext4 and XFS, which saves CPU time. It applies to the Raft log, and on a single node to partitions whose files nobody is reading.",
             Parsers::trueOrFalse);
 
     public static final Setting<Long> SCRUB_BYTES_PER_SECOND = GROUP.bytes(

@@ -11,7 +11,14 @@ public final class StartupReport {
 
     private static final String PREFIX = "io.mq.startup.";
 
+    private static volatile Runnable onFailure = () -> {};
+
     private StartupReport() {}
+
+    /** Sets an action to run when a failure is reported, which is before the server closes mq's class loader. */
+    public static void onFailure(Runnable action) {
+        onFailure = action;
+    }
 
     /** Returns true if {@code mq server} started this JVM, and false if mq was deployed to another server. */
     public static boolean hasLauncher() {
@@ -27,6 +34,7 @@ public final class StartupReport {
     public static void failed(StartupException e) {
         if (hasLauncher()) {
             System.getProperties().putIfAbsent(PREFIX + "failure", e.failure().exitStatus() + " " + e.getMessage());
+            onFailure.run();
         }
     }
 

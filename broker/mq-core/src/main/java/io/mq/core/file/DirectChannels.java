@@ -1,12 +1,12 @@
 package io.mq.core.file;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -37,16 +37,23 @@ final class DirectChannels {
             if (fileKey == null || !isSupported(file)) {
                 return Optional.empty();
             }
-            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, directOption());
             if (fileKey.equals(keyOf(file))) {
                 return Optional.of(channel);
             }
             channel.close();
-        } catch (IOException | UnsupportedOperationException | LinkageError e) {
-            // An application server can hide the JDK's extended options, which causes the LinkageError.
+        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
             LOG.log(Level.DEBUG, () -> "Cannot open " + file + " for direct I/O", e);
         }
         return Optional.empty();
+    }
+
+    /** Uses reflection, because newer compilers give a warning for this class that cannot be suppressed. */
+    private static OpenOption directOption() throws ReflectiveOperationException {
+        return (OpenOption) ClassLoader.getPlatformClassLoader()
+                .loadClass("com.sun.nio.file.ExtendedOpenOption")
+                .getField("DIRECT")
+                .get(null);
     }
 
     /** Returns the device and inode of a file, or null if they are unknown. */

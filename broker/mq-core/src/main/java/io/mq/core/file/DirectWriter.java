@@ -36,11 +36,11 @@ public final class DirectWriter {
         if (opened.isEmpty()) {
             return false;
         }
-        if (buffer == null) {
-            buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + DiskFile.PAGE_BYTES - 1)
-                    .alignedSlice(DiskFile.PAGE_BYTES);
-        }
         try (DiskFile direct = opened.get()) {
+            if (buffer == null) {
+                buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + DiskFile.PAGE_BYTES - 1)
+                        .alignedSlice(DiskFile.PAGE_BYTES);
+            }
             long at = position;
             // The first piece ends at a block boundary, so that all later pieces start at one.
             buffer.clear().limit(Math.floorMod(-position, direct.blockBytes()));

@@ -25,7 +25,7 @@ public final class NioDisk implements Disk {
      */
     private static final int WRITE_BYTES_MAX = 8 << 20;
 
-    /** The same limit for reads. It is small enough for the temporary buffer to stay in the processor's cache. */
+    /** The maximum size of a single read into a heap buffer, which keeps the temporary buffer in the processor's cache. */
     private static final int READ_BYTES_MAX = 128 << 10;
 
     /** The options for opening existing files. */

@@ -298,7 +298,8 @@ public final class SegmentLog {
 
     /** Readers need the page cache, so it is bypassed only after a segment's worth of data without a read from the files. */
     private Optional<DirectWriter> directWriterFor(int bytes) {
-        if (wasRead) {
+        // The upload of a tiered log reads every segment.
+        if (wasRead || tier.bytes() > 0) {
             wasRead = false;
             unreadBytes = 0;
         }

@@ -28,6 +28,8 @@ import io.mq.core.storage.Scrubber;
 import io.mq.core.task.Action;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -43,6 +45,8 @@ import java.util.function.LongSupplier;
  * ending stalled subscriptions and rate sampling.
  */
 public final class BrokerMaintenance {
+
+    private static final Logger LOG = System.getLogger(BrokerMaintenance.class.getName());
 
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -225,7 +229,13 @@ public final class BrokerMaintenance {
     private void checkDiskSpace() throws IOException {
         diskSpace.refresh();
         boolean isDiskFull = diskSpace.isFull();
+        if (wasDiskFull && !isDiskFull) {
+            LOG.log(Level.INFO, "The disk has space again");
+        }
         if (isDiskFull && !wasDiskFull) {
+            diskSpace
+                    .problem()
+                    .ifPresent(problem -> LOG.log(Level.WARNING, "Cannot store messages, because {0}", problem));
             // A checkpoint would delete the spare journal files too, but it may need their space first.
             shards.all().forEach(shard -> shard.journal().deleteSurplusSpares());
         }
