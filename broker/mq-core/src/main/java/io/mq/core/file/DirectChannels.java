@@ -26,6 +26,9 @@ final class DirectChannels {
     /** The result for each device, because finding a file system's type reads the whole mount table. */
     private static final Map<Object, Boolean> IS_SUPPORTED = new ConcurrentHashMap<>();
 
+    /** Empty if this JDK has no such option. */
+    private static final Optional<OpenOption> DIRECT = findDirectOption();
+
     private DirectChannels() {}
 
     /**
@@ -34,26 +37,30 @@ final class DirectChannels {
      */
     static Optional<FileChannel> open(Path file, Object fileKey) {
         try {
-            if (fileKey == null || !isSupported(file)) {
+            if (fileKey == null || DIRECT.isEmpty() || !isSupported(file)) {
                 return Optional.empty();
             }
-            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, directOption());
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, DIRECT.get());
             if (fileKey.equals(keyOf(file))) {
                 return Optional.of(channel);
             }
             channel.close();
-        } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
+        } catch (IOException | UnsupportedOperationException e) {
             LOG.log(Level.DEBUG, () -> "Cannot open " + file + " for direct I/O", e);
         }
         return Optional.empty();
     }
 
     /** Uses reflection, because newer compilers give a warning for this class that cannot be suppressed. */
-    private static OpenOption directOption() throws ReflectiveOperationException {
-        return (OpenOption) ClassLoader.getPlatformClassLoader()
-                .loadClass("com.sun.nio.file.ExtendedOpenOption")
-                .getField("DIRECT")
-                .get(null);
+    private static Optional<OpenOption> findDirectOption() {
+        try {
+            return Optional.of((OpenOption) ClassLoader.getPlatformClassLoader()
+                    .loadClass("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null));
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the device and inode of a file, or null if they are unknown. */

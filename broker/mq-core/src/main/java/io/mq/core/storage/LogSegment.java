@@ -164,27 +164,23 @@ final class LogSegment {
     /**
      * Writes batches, in order, to the file space reserved for them. Readers do not see them until {@link #makeVisible} is
      * called.
+     *
+     * @param direct writes the batches if it is present and the file allows direct I/O
      */
-    void write(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
-        synchronized (appendLock) {
-            append(batches, writeBuffer);
-        }
-    }
-
-    /** Like {@link #write}, but with direct I/O. Returns false if that is not possible. */
-    boolean tryWrite(List<RecordBatch> batches, DirectWriter writer) throws IOException {
+    void write(List<RecordBatch> batches, ByteBuffer writeBuffer, Optional<DirectWriter> direct) throws IOException {
         synchronized (appendLock) {
             try (OpenFiles.Lease lease = acquireForAppend()) {
                 lease.markDirty();
-                int position = written;
-                if (!writer.tryWrite(
-                        lease.file(), batches.stream().map(RecordBatch::bytes).toList(), position)) {
-                    return false;
+                if (direct.isEmpty() || !direct.get().tryWrite(lease.file(), bytesOf(batches), written)) {
+                    writeThroughCache(batches, writeBuffer, lease);
                 }
-                written = position + LogSlice.sizeOf(batches);
-                return true;
+                written += LogSlice.sizeOf(batches);
             }
         }
+    }
+
+    private static List<ByteBuffer> bytesOf(List<RecordBatch> batches) {
+        return batches.stream().map(RecordBatch::bytes).toList();
     }
 
     /** A deleted file or directory is created again, because a failed append would stop the whole shard. */
@@ -198,24 +194,22 @@ final class LogSegment {
         }
     }
 
-    private void append(List<RecordBatch> batches, ByteBuffer writeBuffer) throws IOException {
-        try (OpenFiles.Lease lease = acquireForAppend()) {
-            lease.markDirty();
-            int position = written;
-            writeBuffer.clear();
-            for (RecordBatch batch : batches) {
-                if (batch.sizeInBytes() > writeBuffer.remaining()) {
-                    position += drain(writeBuffer, lease, position);
-                }
-                if (batch.sizeInBytes() > writeBuffer.remaining()) {
-                    lease.file().writeFully(batch.bytes(), position);
-                    position += batch.sizeInBytes();
-                } else {
-                    writeBuffer.put(batch.bytes());
-                }
+    private void writeThroughCache(List<RecordBatch> batches, ByteBuffer writeBuffer, OpenFiles.Lease lease)
+            throws IOException {
+        int position = written;
+        writeBuffer.clear();
+        for (RecordBatch batch : batches) {
+            if (batch.sizeInBytes() > writeBuffer.remaining()) {
+                position += drain(writeBuffer, lease, position);
             }
-            written = position + drain(writeBuffer, lease, position);
+            if (batch.sizeInBytes() > writeBuffer.remaining()) {
+                lease.file().writeFully(batch.bytes(), position);
+                position += batch.sizeInBytes();
+            } else {
+                writeBuffer.put(batch.bytes());
+            }
         }
+        drain(writeBuffer, lease, position);
     }
 
     /** Makes all written batches visible to readers. */

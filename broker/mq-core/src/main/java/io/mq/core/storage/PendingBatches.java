@@ -62,9 +62,7 @@ final class PendingBatches {
         for (SegmentBatches pending : bySegment) {
             List<RecordBatch> batches = pending.unwritten();
             if (!batches.isEmpty()) {
-                if (direct.isEmpty() || !pending.segment.tryWrite(batches, direct.get())) {
-                    pending.segment.write(batches, writeBuffer);
-                }
+                pending.segment.write(batches, writeBuffer, direct);
                 onWritten.accept(pending.segment);
                 pending.written = pending.batches.size();
             }
