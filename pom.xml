@@ -433,6 +433,10 @@
             </properties>
             <!-- Kills the test JVM if a test times out and ignores the resulting interrupt. -->
             <forkedProcessTimeoutInSeconds>4800</forkedProcessTimeoutInSeconds>
+            <environmentVariables>
+              <!-- Servers inherit this. They share the CPU with other tests, so the default can expire in a normal shutdown. -->
+              <MQ_SHUTDOWN_TIMEOUT>25s</MQ_SHUTDOWN_TIMEOUT>
+            </environmentVariables>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

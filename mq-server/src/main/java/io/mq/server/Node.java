@@ -41,7 +41,7 @@ final class Node {
             settings.get("warning").lines().forEach(warning -> System.err.println("Warning: " + warning));
             Path domain = directory.domain();
             ApplicationServer server = boot(directory, domain, http);
-            signal.started();
+            signal.started(Duration.parse(settings.get("mq.shutdown-timeout")));
             deployApplications(server, domain, signal);
             // The running node needs most of the free space for its checkpoints.
             directory.reserveForNextStart(directory.usableBytes() / 4);
@@ -92,7 +92,7 @@ final class Node {
                 }
             }
         } catch (StartupFailedException e) {
-            StopSignal.startDeadline();
+            signal.startDeadline();
             server.stop();
             throw e;
         }

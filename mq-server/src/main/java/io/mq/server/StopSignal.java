@@ -13,14 +13,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class StopSignal {
 
-    /** The shutdown deadline. It is just under ten seconds, after which process managers commonly send SIGKILL. */
-    private static final Duration STOP_TIME_MAX = Duration.ofMillis(9500);
-
     private static final Duration REPORT_TIME_MAX = Duration.ofMillis(200);
 
     private final CountDownLatch received = new CountDownLatch(1);
 
-    private volatile boolean isStarted;
+    /** How long a shutdown may take. Null while the node is starting. */
+    private volatile Duration timeout;
+
     private volatile boolean hasFailed;
 
     static StopSignal install() {
@@ -51,7 +50,7 @@ final class StopSignal {
     }
 
     private void receive() {
-        if (!isStarted) {
+        if (timeout == null) {
             // The node is still starting and has acknowledged nothing, so it can exit at once.
             Runtime.getRuntime().halt(0);
         }
@@ -60,8 +59,8 @@ final class StopSignal {
     }
 
     /** From now on, a signal begins an orderly shutdown, and so does a failure that the broker reports. */
-    void started() {
-        isStarted = true;
+    void started(Duration shutdownTimeout) {
+        timeout = shutdownTimeout;
         LivenessWatch.start(() -> {
             if (!isReceived()) {
                 hasFailed = true;
@@ -87,15 +86,15 @@ final class StopSignal {
     }
 
     /** Ends the process if the shutdown that begins now takes too long. */
-    static void startDeadline() {
-        Thread watchdog = new Thread(StopSignal::haltAfterDeadline, "mq-stop-watchdog");
+    void startDeadline() {
+        Thread watchdog = new Thread(this::haltAfterDeadline, "mq-stop-watchdog");
         watchdog.setDaemon(true);
         watchdog.start();
     }
 
-    private static void haltAfterDeadline() {
+    private void haltAfterDeadline() {
         try {
-            TimeUnit.NANOSECONDS.sleep(STOP_TIME_MAX.toNanos());
+            TimeUnit.NANOSECONDS.sleep(timeout.toNanos());
             // Report on another thread, because standard error blocks if nobody reads it.
             Thread report = new Thread(StopSignal::reportTimeout, "mq-stop-report");
             report.start();
@@ -108,7 +107,8 @@ final class StopSignal {
     }
 
     private static void reportTimeout() {
-        System.err.println("mq: shutdown timed out, exiting now; the next start recovers all acknowledged data");
+        System.err.println("mq: shutdown timed out, exiting now; the next start recovers all acknowledged data."
+                + " Raise mq.shutdown-timeout if the node or its applications need longer");
         // Print a thread dump to show what is stuck. It includes only the top frames of each thread, so it is fast.
         Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                 .forEach(System.err::print);

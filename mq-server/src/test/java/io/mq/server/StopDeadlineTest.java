@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.error.LivenessReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,7 +42,7 @@ class StopDeadlineTest {
             io.mq.core.error.StartupReport.calledByLauncher();
             LivenessReport.exitUnless(() -> false);
             StopSignal signal = StopSignal.install();
-            signal.started();
+            signal.started(Duration.ofSeconds(5));
             signal.await();
             assertThatThrownBy(signal::requireNoFailure).hasMessageContaining("the journal has failed");
             while (true) {

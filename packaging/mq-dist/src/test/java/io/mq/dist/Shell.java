@@ -59,7 +59,7 @@ final class Shell {
 
     Shell(Path home) throws IOException {
         this.home = home;
-        environment.keySet().removeIf(name -> name.matches("(MQ_|LC_|LANG|XDG_).*"));
+        environment.keySet().removeIf(name -> name.matches("(MQ_(?!SHUTDOWN_TIMEOUT)|LC_|LANG|XDG_).*"));
         export("HOME", home);
         export("JAVA_HOME", System.getProperty("java.home"));
         export("PATH", Files.createDirectories(home.resolve("bin")) + ":" + System.getenv("PATH"));

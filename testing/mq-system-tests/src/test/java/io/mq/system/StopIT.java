@@ -129,10 +129,7 @@ class StopIT {
         javaClient.close();
     }
 
-    /**
-     * Exit status 0 proves that the stop took less than ten seconds, because after that time a node halts with a
-     * nonzero status.
-     */
+    /** Exit status 0 proves that the stop ended within mq.shutdown-timeout, which is shorter than the long poll. */
     @Test
     void nodeStopsInTimeWithoutLoggingErrors() {
         assertThat(exitStatus).contains(0);

@@ -39,8 +39,9 @@ public final class Preflight {
      * through a separate class loader.
      *
      * @param progress receives lines that say what a check is waiting for
-     * @return the resolved values of {@code mq.data-dir} and {@code mq.http-addr}, {@code uses-s3},
-     *     {@code uses-kafka}, {@code warms-up}, and a {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
+     * @return the resolved values of {@code mq.data-dir}, {@code mq.http-addr} and {@code mq.shutdown-timeout},
+     *     {@code uses-s3}, {@code uses-kafka}, {@code warms-up}, and a {@code warning} to print; empty if a check
+     *     failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report(Consumer<String> progress) {
         try {
@@ -72,6 +73,8 @@ public final class Preflight {
                 Boolean.toString(kafka.isPresent()),
                 "warms-up",
                 configuration.get(NodeSettings.WARM_UP).toString(),
+                NodeSettings.SHUTDOWN_TIMEOUT.key(),
+                configuration.get(NodeSettings.SHUTDOWN_TIMEOUT).toString(),
                 "warning",
                 warning.orElse(""),
                 NodeSettings.DATA_DIR.key(),

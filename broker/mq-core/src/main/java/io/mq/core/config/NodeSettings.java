@@ -76,6 +76,14 @@ public final class NodeSettings {
             Duration.ofSeconds(8),
             "How long calls in flight may take to finish after SIGTERM.");
 
+    /** The default is just under ten seconds, after which process managers commonly send SIGKILL. */
+    public static final Setting<Duration> SHUTDOWN_TIMEOUT = GROUP.duration(
+            "mq.shutdown-timeout",
+            "9500ms",
+            Duration.ofSeconds(9),
+            Duration.ofHours(1),
+            "How long the whole shutdown may take, with that of deployed applications. The node then exits with status 1. Ignored on a stock Payara server.");
+
     public static final Setting<Boolean> EXIT_ON_FAILURE = GROUP.add(
             "mq.exit-on-failure",
             "boolean",

@@ -74,7 +74,9 @@ class DeployIT {
                 ping-connection-pool mq
                 """);
         node = LaunchedNode.launch(
-                ServerOptions.in(directory).with("mq.access.sign-in", "required"),
+                ServerOptions.in(directory)
+                        .with("mq.access.sign-in", "required")
+                        .with("mq.shutdown-timeout", "2m"),
                 "--deploy=" + export(shop, directory),
                 "--deploy=" + export(pages, directory),
                 "--deploy=" + AdapterContract.RAR,

@@ -29,6 +29,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 
 /** An ordinary application. It has no beans.xml, and uses parts of Payara that mq does not need. */
@@ -107,6 +109,10 @@ public class Shop extends Application {
 
         @PreDestroy
         void close() {
+            // Outlast the default of mq.shutdown-timeout.
+            new CompletableFuture<Void>()
+                    .completeOnTimeout(null, 10, TimeUnit.SECONDS)
+                    .join();
             callBroker("closes");
         }
 
