@@ -108,6 +108,7 @@ public final class GrpcServer implements Closeable {
     private final ScheduledExecutorService queries;
     private final HealthReporter health;
     private final BatchCalls batches;
+    private final TransactionCalls transactions;
     private final LongLivedCalls longLived;
     private final Forwarding forwarding;
     private final GroupCoordinators coordinators;
@@ -120,6 +121,7 @@ public final class GrpcServer implements Closeable {
             ScheduledExecutorService queries,
             HealthReporter health,
             BatchCalls batches,
+            TransactionCalls transactions,
             LongLivedCalls longLived,
             Forwarding forwarding,
             GroupCoordinators coordinators,
@@ -130,6 +132,7 @@ public final class GrpcServer implements Closeable {
         this.queries = queries;
         this.health = health;
         this.batches = batches;
+        this.transactions = transactions;
         this.longLived = longLived;
         this.forwarding = forwarding;
         this.coordinators = coordinators;
@@ -149,6 +152,7 @@ public final class GrpcServer implements Closeable {
         GroupCoordinators coordinators =
                 new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
         BatchCalls batches = new BatchCalls(broker, auth, coordinators, responses, loops, consumeConfig);
+        TransactionCalls transactions = new TransactionCalls(auth, responses);
         AdminService admin = new AdminService(
                 broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), auth);
         LongLivedCalls longLived = new LongLivedCalls(loops, auth);
@@ -160,8 +164,8 @@ public final class GrpcServer implements Closeable {
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops, outboundFlows);
         broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
-            ServerServiceDefinition basic = new TransactionCalls(auth, responses)
-                    .in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
+            ServerServiceDefinition basic =
+                    transactions.in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
             ServerServiceDefinition queue =
                     RequestParsing.of(new Warnings(auth).in(batches.in(new QueueCalls(auth, responses).in(basic))));
@@ -196,6 +200,7 @@ public final class GrpcServer implements Closeable {
                     queries,
                     health,
                     batches,
+                    transactions,
                     longLived,
                     forwarding,
                     coordinators,
@@ -308,6 +313,7 @@ public final class GrpcServer implements Closeable {
         server.shutdown();
         broker.drain();
         batches.endAll();
+        transactions.endAll();
         longLived.endAll();
         forwarding.endAll();
         try {

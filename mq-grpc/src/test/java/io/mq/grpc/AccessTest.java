@@ -110,6 +110,7 @@ import io.mq.proto.ShredTopicRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
 import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactStreamRequest;
 import io.mq.proto.TransactionId;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransferLeaderRequest;
@@ -246,6 +247,9 @@ class AccessTest {
                                 .build(),
                         CancelScheduledRequest.newBuilder().setTopic(ORDERS).build(),
                         TransactRequest.newBuilder().addPublishes(publish).build(),
+                        TransactStreamRequest.newBuilder()
+                                .setTransact(TransactRequest.newBuilder().addPublishes(publish))
+                                .build(),
                         PrepareTransactionRequest.newBuilder()
                                 .setXid("x")
                                 .addPublishes(publish)
@@ -443,6 +447,22 @@ class AccessTest {
 
         lockOut("stranger");
         stream.write(heartbeat);
+
+        assertThatThrownBy(stream::read).hasMessageContaining("PERMISSION_DENIED");
+    }
+
+    @Test
+    void eachRequestOfATransactStreamIsAuthorized() throws Exception {
+        put(new User("clerk", hash("right"), Set.of("admin"), ""));
+        var stream = MessageQueueServiceGrpc.newBlockingV2Stub(server.channel())
+                .withInterceptors(signedIn("clerk"))
+                .transactStream();
+        TransactStreamRequest commit = (TransactStreamRequest) REQUESTS.get("TransactStream");
+        stream.write(commit);
+        assertThat(stream.read().hasTransact()).isTrue();
+
+        lockOut("clerk");
+        stream.write(commit);
 
         assertThatThrownBy(stream::read).hasMessageContaining("PERMISSION_DENIED");
     }

@@ -18,7 +18,7 @@ class OperationCoverageTest {
     /** The parts of transactions and of Jakarta Messaging that applications call. */
     private static final String ONLY_FOR_APPLICATIONS = """
             TRANSACT ABORT_TRANSACTION PREPARE_TRANSACTION KEEP_CONNECTION CLOSE_CONNECTION ACQUIRE_CLAIM
-            RELEASE_CLAIM UNSUBSCRIBE ENSURE_DESTINATION
+            RELEASE_CLAIM UNSUBSCRIBE ENSURE_DESTINATION TRANSACT_STREAM
             """;
 
     /** Each line has a command and the operations that it offers. */

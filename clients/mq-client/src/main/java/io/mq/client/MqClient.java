@@ -228,6 +228,7 @@ public final class MqClient implements AutoCloseable {
             closeQuietly(one);
         }
         List.copyOf(records).forEach(ConnectionRecord::close);
+        transactions.close();
         transport.close();
     }
 

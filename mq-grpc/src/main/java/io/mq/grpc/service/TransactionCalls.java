@@ -1,13 +1,16 @@
 package io.mq.grpc.service;
 
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.message.Bounds;
+import io.mq.core.session.Session;
 import io.mq.core.session.TransactionSession;
 import io.mq.grpc.auth.AuthInterceptor;
+import io.mq.grpc.transport.OpenStreams;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.grpc.wire.TransactionMessages;
 import io.mq.proto.AbortTransactionResponse;
@@ -16,7 +19,13 @@ import io.mq.proto.DecideTransactionResponse;
 import io.mq.proto.ForgetTransactionResponse;
 import io.mq.proto.ListTransactionsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PrepareTransactionResponse;
+import io.mq.proto.TransactRequest;
+import io.mq.proto.TransactResponse;
+import io.mq.proto.TransactStreamRequest;
+import io.mq.proto.TransactStreamResponse;
+import io.mq.proto.TransactionOffset;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -26,6 +35,7 @@ public final class TransactionCalls {
 
     private final AuthInterceptor auth;
     private final UnaryResponder responses;
+    private final OpenStreams<TransactStream> streams = new OpenStreams<>();
 
     public TransactionCalls(AuthInterceptor auth, UnaryResponder responses) {
         this.auth = auth;
@@ -35,28 +45,17 @@ public final class TransactionCalls {
     /** Returns a copy of the service in which this class handles the transaction calls. */
     public ServerServiceDefinition in(ServerServiceDefinition service) {
         RawMethods methods = new RawMethods(service);
+        methods.replace(MessageQueueServiceGrpc.getTransactMethod(), handler(this::transact));
+        methods.replace(MessageQueueServiceGrpc.getPrepareTransactionMethod(), handler(TransactionCalls::prepare));
+        methods.replace(MessageQueueServiceGrpc.getDecideTransactionMethod(), handler(TransactionCalls::decide));
+        var stream = MessageQueueServiceGrpc.getTransactStreamMethod();
         methods.replace(
-                MessageQueueServiceGrpc.getTransactMethod(),
-                handler(
-                        (session, request) -> session.transact(TransactionMessages.request(request)),
-                        TransactionMessages::toProto));
+                stream, stream.getRequestMarshaller(), stream.getResponseMarshaller(), (call, headers) -> open(call));
         methods.replace(
                 MessageQueueServiceGrpc.getAbortTransactionMethod(),
                 handler(
                         (session, request) -> session.abort(TransactionMessages.id(request.getId())),
                         state -> AbortTransactionResponse.newBuilder()
-                                .setState(TransactionMessages.toProto(state))
-                                .build()));
-        methods.replace(
-                MessageQueueServiceGrpc.getPrepareTransactionMethod(),
-                handler(
-                        (session, request) -> session.prepare(request.getXid(), TransactionMessages.request(request)),
-                        done -> PrepareTransactionResponse.getDefaultInstance()));
-        methods.replace(
-                MessageQueueServiceGrpc.getDecideTransactionMethod(),
-                handler(
-                        TransactionCalls::decide,
-                        state -> DecideTransactionResponse.newBuilder()
                                 .setState(TransactionMessages.toProto(state))
                                 .build()));
         methods.replace(
@@ -75,7 +74,56 @@ public final class TransactionCalls {
                 responses.send(caller, () -> call.apply(auth.currentSession().transactions(), request), toProto);
     }
 
-    private static CompletableFuture<TransactionState> decide(
+    private <Q, A> ServerCalls.UnaryMethod<Q, A> handler(BiFunction<TransactionSession, Q, CompletableFuture<A>> call) {
+        return handler(call, Function.identity());
+    }
+
+    private TransactStream open(ServerCall<TransactStreamRequest, TransactStreamResponse> call) {
+        Session session = auth.currentSession();
+        return streams.open(onEnded -> new TransactStream(
+                call, session, request -> run(session.transactions(), request), responses.loop(), onEnded));
+    }
+
+    /** Ends all streams after their running requests. Called at shutdown. */
+    public void endAll() {
+        streams.endAll("use another node, or retry after this node restarts");
+    }
+
+    private CompletableFuture<TransactStreamResponse> run(TransactionSession session, TransactStreamRequest request) {
+        TransactStreamResponse.Builder response = TransactStreamResponse.newBuilder();
+        if (!request.getTransact().getOffsetsList().stream().allMatch(TransactionOffset::hasGeneration)) {
+            throw Bounds.invalid("offsets", "need a generation on a stream; call Transact for offsets without one");
+        }
+        CompletableFuture<TransactStreamResponse.Builder> result = switch (request.getRequestCase()) {
+            case TRANSACT -> transact(session, request.getTransact()).thenApply(response::setTransact);
+            case PREPARE -> prepare(session, request.getPrepare()).thenApply(response::setPrepare);
+            case DECIDE -> decide(session, request.getDecide()).thenApply(response::setDecide);
+            case REQUEST_NOT_SET -> throw Bounds.invalid("request", "must have transact, prepare or decide");
+        };
+        return result.thenApply(TransactStreamResponse.Builder::build);
+    }
+
+    /** The response can be large, so it is built on the event loop, and not on the thread that applies commands. */
+    private CompletableFuture<TransactResponse> transact(TransactionSession session, TransactRequest request) {
+        return session.transact(TransactionMessages.request(request))
+                .thenApplyAsync(TransactionMessages::toProto, responses.loop());
+    }
+
+    private static CompletableFuture<PrepareTransactionResponse> prepare(
+            TransactionSession session, PrepareTransactionRequest request) {
+        return session.prepare(request.getXid(), TransactionMessages.request(request))
+                .thenApply(done -> PrepareTransactionResponse.getDefaultInstance());
+    }
+
+    private static CompletableFuture<DecideTransactionResponse> decide(
+            TransactionSession session, DecideTransactionRequest request) {
+        return applyDecision(session, request)
+                .thenApply(state -> DecideTransactionResponse.newBuilder()
+                        .setState(TransactionMessages.toProto(state))
+                        .build());
+    }
+
+    private static CompletableFuture<TransactionState> applyDecision(
             TransactionSession session, DecideTransactionRequest request) {
         boolean isCommit = switch (request.getDecision()) {
             case COMMIT -> true;

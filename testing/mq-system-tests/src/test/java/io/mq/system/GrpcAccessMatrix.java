@@ -71,6 +71,8 @@ final class GrpcAccessMatrix {
             "topic: 'orders' dry_run: true",
             "Transact",
             PUBLISH,
+            "TransactStream",
+            "transact { " + PUBLISH + " }",
             "AbortTransaction",
             "id { transactor_id: 1 sequence: 1 }",
             "PrepareTransaction",

@@ -91,6 +91,7 @@ public enum ApiOperation {
 
     // Transactions
     TRANSACT(rpc(TRANSACTION, "Transact", BY_SESSION)),
+    TRANSACT_STREAM(rpc(MESSAGES, "TransactStream", BY_SESSION)),
     ABORT_TRANSACTION(rpc(MESSAGES, "AbortTransaction", BY_SESSION)),
     PREPARE_TRANSACTION(rpc(MESSAGES, "PrepareTransaction", BY_SESSION)),
     DECIDE_TRANSACTION(

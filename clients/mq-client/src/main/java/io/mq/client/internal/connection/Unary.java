@@ -78,7 +78,7 @@ public final class Unary {
     }
 
     /** A frozen leader keeps its connections open, so the call would otherwise last until its deadline. */
-    private static void cancelOnReroute(
+    public static void cancelOnReroute(
             Connection connection, ManagedChannel channel, ClientCall<?, ?> call, CompletableFuture<?> response) {
         Route.RouteListener listener = unresponsive -> {
             if (channel == unresponsive || channel != connection.channel()) {

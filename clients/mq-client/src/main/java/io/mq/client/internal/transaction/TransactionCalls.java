@@ -3,7 +3,6 @@ package io.mq.client.internal.transaction;
 import io.grpc.Status.Code;
 import io.mq.client.MqException;
 import io.mq.client.internal.connection.Connection;
-import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Reasons;
@@ -35,9 +34,15 @@ final class TransactionCalls {
     private static final Deque<TransactionId> IDLE = new ConcurrentLinkedDeque<>();
 
     private final Connection connection;
+    private final TransactStreams streams;
 
     TransactionCalls(Connection connection) {
         this.connection = connection;
+        this.streams = new TransactStreams(connection);
+    }
+
+    void close() {
+        streams.close();
     }
 
     /**
@@ -119,9 +124,7 @@ final class TransactionCalls {
         try {
             // The call has its own deadline. This timeout matters only if the event loop stops.
             return Waiting.uninterruptibly(
-                    Unary.callOnLoop(connection, method, request),
-                    connection.deadline().multipliedBy(2),
-                    method.getBareMethodName());
+                    streams.call(method, request), connection.deadline().multipliedBy(2), method.getBareMethodName());
         } catch (MqException e) {
             // gRPC itself uses this code for a response that is too large, and for HTTP/2's ENHANCE_YOUR_CALM.
             boolean mayHaveRun =

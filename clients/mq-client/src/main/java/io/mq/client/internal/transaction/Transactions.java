@@ -41,4 +41,9 @@ public final class Transactions {
         }
         return transaction;
     }
+
+    /** Ends the idle streams. Requests that are running still get their responses. */
+    public void close() {
+        calls.close();
+    }
 }
