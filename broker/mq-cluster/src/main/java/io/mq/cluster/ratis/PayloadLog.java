@@ -143,7 +143,7 @@ final class PayloadLog {
                 write(batch);
             } catch (IOException e) {
                 failure = e;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 failure = new IOException("payloads cannot be written to " + directory, e);
             }
         }

@@ -74,7 +74,8 @@ final class DirectChannels {
 
     private static boolean isSupported(Path file) throws IOException {
         Object device = Files.getAttribute(file, "unix:dev");
-        if (!IS_SUPPORTED.containsKey(device)) {
+        // The first result stays if the file system cannot be found, as in a chroot.
+        if (IS_SUPPORTED.putIfAbsent(device, false) == null) {
             FileStore store = Files.getFileStore(file);
             boolean isSupported =
                     FILE_SYSTEMS.contains(store.type()) && DiskFile.PAGE_BYTES % store.getBlockSize() == 0;
