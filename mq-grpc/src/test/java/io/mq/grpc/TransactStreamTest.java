@@ -4,7 +4,10 @@ import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import io.mq.core.error.Reason;
+import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.DecideTransactionRequest;
 import io.mq.proto.PeekRequest;
@@ -17,6 +20,7 @@ import io.mq.proto.TransactStreamResponse;
 import io.mq.proto.TransactionOffset;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransactionState;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,15 +31,24 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class TransactStreamTest {
 
     @RegisterExtension
-    final ServerFixture server = ServerFixture.with();
+    final ServerFixture server = ServerFixture.with("mq.limits.in-flight-bytes-max=1MiB");
 
-    private final BidiStreamClient<TransactStreamRequest, TransactStreamResponse> stream =
-            new BidiStreamClient<>(true) {};
+    private final SwitchedLeadership leadership = new SwitchedLeadership();
+
+    @RegisterExtension
+    final ServerFixture follower = ServerFixture.with().ledBy(leadership);
+
+    private BidiStreamClient<TransactStreamRequest, TransactStreamResponse> stream;
 
     @BeforeEach
     void open() {
         server.createTopic("t", 1);
-        var unused = server.calls().transactStream(stream);
+        openAt(server);
+    }
+
+    private void openAt(ServerFixture node) {
+        stream = new BidiStreamClient<>(true) {};
+        var unused = node.calls().transactStream(stream);
     }
 
     private static TransactionPublish.Builder to(String topic, String payload) {
@@ -102,6 +115,44 @@ class TransactStreamTest {
         stream.send(TransactStreamRequest.getDefaultInstance());
 
         assertThatEnd(stream.awaitFailure()).hasFieldViolation("request");
+    }
+
+    @Test
+    void streamThatIsEndedToFreeMemoryDoesNotClaimThatItsRunningRequestFailed() throws Exception {
+        server.disk().holdFsyncs();
+        commit("t", "running");
+        await().until(server.disk()::isHanging);
+
+        try (RawHttp2 others = RawHttp2.connect(server.address()).awaitSettings()) {
+            // These uploads fill the budget, and are too small to be ended themselves.
+            for (int id = 1; id < 2 * 64; id += 2) {
+                others.beginCall(id, "mq.MessageQueueService/Publish");
+                others.data(id, ByteBuffer.allocate(16_070).putInt(1, 1_000_000).array());
+            }
+            others.ping();
+            others.awaitPong();
+            commit("t", "x".repeat(25_000));
+
+            StatusRuntimeException end = stream.awaitFailure();
+            server.disk().releaseFsyncs();
+
+            assertThat(end.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
+            assertThat(StatusMapping.fromStatus(end)).isEmpty();
+            await().until(() -> stored().contains("running"));
+        }
+    }
+
+    @Test
+    void forwardedStreamIsAnsweredAndRefusedByTheLeader() throws Exception {
+        leadership.leads("n1", server.address());
+        openAt(follower);
+
+        commit("t", "forwarded");
+        commit("missing", "refused");
+
+        assertThat(stream.next().hasTransact()).isTrue();
+        assertThatEnd(stream.awaitFailure()).hasReason(Reason.TOPIC_NOT_FOUND);
+        assertThat(stored()).containsExactly("forwarded");
     }
 
     @Test

@@ -164,10 +164,9 @@ class TransactStreamsTest {
         assertThat(unary).containsOnlyOnce(streamed.get(0));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"UNAVAILABLE", "UNAUTHENTICATED"})
-    void refusedRepeatDoesNotHideThatTheStreamedRequestCommitted(Status.Code end) {
-        streamFailure = end.toStatus().asRuntimeException();
+    @Test
+    void refusedRepeatDoesNotHideThatTheStreamedRequestCommitted() {
+        streamFailure = Status.UNAVAILABLE.asRuntimeException();
         repeatFailure = FakeErrors.of(Status.PERMISSION_DENIED, "PERMISSION_DENIED");
 
         commitUntilStreamed();

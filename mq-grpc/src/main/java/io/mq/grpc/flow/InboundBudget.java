@@ -204,7 +204,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
             }
             // Close the call in a separate task, because gRPC may be in the middle of reading a request.
             loop.execute(() -> {
-                call.end(StatusMapping.toException(memory.refusal()));
+                call.end(StatusMapping.toInterruption(call.getMethodDescriptor(), memory.refusal()));
                 stream.ifPresent(open -> open.resetAfter(STATUS_TIMEOUT, () -> isClosed));
             });
         }

@@ -180,8 +180,9 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /** Ends the call immediately with the given error, and cancels the outgoing call if there is one. */
     void endNow(StatusRuntimeException reason) {
         if (!hasEnded) {
+            boolean isRelaying = outgoing != null && outgoing.isReached && !outgoing.isClosed;
             ended();
-            StatusMapping.close(caller, reason);
+            StatusMapping.close(caller, isRelaying ? StatusMapping.toInterruption(method(), reason) : reason);
         }
     }
 

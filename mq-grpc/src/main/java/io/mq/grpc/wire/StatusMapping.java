@@ -9,6 +9,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
@@ -18,6 +19,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Kind;
 import io.mq.core.error.Reason;
 import io.mq.proto.Failed;
+import io.mq.proto.MessageQueueServiceGrpc;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -62,6 +64,22 @@ public final class StatusMapping {
         return cause instanceof StatusRuntimeException status
                 ? status
                 : StatusProto.toStatusRuntimeException(toStatus(refusal(cause)));
+    }
+
+    /**
+     * Returns the error for ending a call whose handler may be running a request. On a TransactStream, an mq reason would
+     * tell the client that this request has not taken effect, so that call ends as if its connection had broken.
+     */
+    public static StatusRuntimeException toInterruption(MethodDescriptor<?, ?> method, Throwable failure) {
+        StatusRuntimeException reason = toException(failure);
+        if (!method.getFullMethodName()
+                .equals(MessageQueueServiceGrpc.getTransactStreamMethod().getFullMethodName())) {
+            return reason;
+        }
+        return io.grpc.Status.UNAVAILABLE
+                .withDescription("the stream was ended, and the outcome of its unanswered requests is unknown: "
+                        + reason.getStatus().getDescription())
+                .asRuntimeException(new Metadata());
     }
 
     /** Converts an error to a {@link Failed} message, which reports one failed operation without ending the call. */

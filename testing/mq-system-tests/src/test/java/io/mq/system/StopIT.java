@@ -129,7 +129,7 @@ class StopIT {
         javaClient.close();
     }
 
-    /** Exit status 0 proves that the stop ended within mq.shutdown-timeout, which is shorter than the long poll. */
+    /** Exit status 0 proves that the stop ended within mq.shutdown-timeout. */
     @Test
     void nodeStopsInTimeWithoutLoggingErrors() {
         assertThat(exitStatus).contains(0);

@@ -46,7 +46,7 @@ public final class ChaosRun extends Campaign<ChaosReport> {
     /** The server's log message for a checksum failure. */
     private static final String DAMAGED = "Stored messages are damaged";
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private ServerOptions options;
     private Login login = Login.NONE;

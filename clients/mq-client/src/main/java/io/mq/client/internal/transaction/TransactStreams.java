@@ -46,7 +46,10 @@ final class TransactStreams {
     private static final int REQUEST_BYTES_MAX = 64 << 10;
 
     /** How long to use unary calls after a server or proxy has refused a stream. */
-    private static final Duration REFUSED_PAUSE = Duration.ofMinutes(1);
+    private static final Duration UNSUPPORTED_PAUSE = Duration.ofMinutes(1);
+
+    /** The same after any other failure. gRPC resets a failed stream, and the server limits a connection's resets. */
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
 
     private final Connection connection;
     private final Duration lifetime;
@@ -57,7 +60,7 @@ final class TransactStreams {
     /** The {@link System#nanoTime} until which the last success allows streams. */
     private long busyUntilNanos = System.nanoTime();
 
-    private long refusedUntilNanos = busyUntilNanos;
+    private long pausedUntilNanos = busyUntilNanos;
 
     TransactStreams(Connection connection) {
         this.connection = connection;
@@ -121,23 +124,19 @@ final class TransactStreams {
     /** Repeats a request as a unary call if the failure concerns the stream, and not the request. */
     private <Q, A> CompletableFuture<A> recover(MethodDescriptor<Q, A> method, Q request, MqException failure) {
         Code code = failure.code();
-        if (failure.reason().isEmpty() && (code == Code.UNIMPLEMENTED || code == Code.PERMISSION_DENIED)) {
-            // An older server lacks the method, and a proxy may forbid it.
-            refusedUntilNanos = System.nanoTime() + REFUSED_PAUSE.toNanos();
-            return Unary.callOnLoop(connection, method, request);
-        }
-        if (code == Code.UNAUTHENTICATED) {
-            // The stream's token has expired. A forwarding node reports that even while the request is running.
-            return Unary.callOnLoop(connection, method, request).exceptionally(again -> {
-                throw Errors.of(again).withUnknownOutcome();
-            });
-        }
-        return CompletableFuture.failedFuture(failure);
+        // An older server lacks the method, and a proxy may forbid it.
+        boolean isUnsupported =
+                failure.reason().isEmpty() && (code == Code.UNIMPLEMENTED || code == Code.PERMISSION_DENIED);
+        pausedUntilNanos = System.nanoTime() + (isUnsupported ? UNSUPPORTED_PAUSE : FAILURE_PAUSE).toNanos();
+        // A new call gets a new token.
+        return isUnsupported || code == Code.UNAUTHENTICATED
+                ? Unary.callOnLoop(connection, method, request)
+                : CompletableFuture.failedFuture(failure);
     }
 
     private Optional<Stream> acquire() {
         long now = System.nanoTime();
-        if (isClosed || now - busyUntilNanos >= 0 || now - refusedUntilNanos < 0) {
+        if (isClosed || now - busyUntilNanos >= 0 || now - pausedUntilNanos < 0) {
             return Optional.empty();
         }
         for (Stream stream = idle.pollFirst(); stream != null; stream = idle.pollFirst()) {
