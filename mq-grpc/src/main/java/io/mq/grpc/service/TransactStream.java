@@ -71,8 +71,11 @@ final class TransactStream extends ServerCall.Listener<TransactStreamRequest> im
             return;
         }
         state = State.RUNNING;
-        var unused =
-                CompletableFuture.completedFuture(request).thenCompose(handler).whenCompleteAsync(this::respond, loop);
+        try {
+            var unused = handler.apply(request).whenCompleteAsync(this::respond, loop);
+        } catch (RuntimeException e) {
+            respond(null, e);
+        }
     }
 
     private void respond(TransactStreamResponse response, Throwable failure) {

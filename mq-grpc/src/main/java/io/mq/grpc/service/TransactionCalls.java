@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.transaction.TransactionDescription;
+import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.message.Bounds;
 import io.mq.core.session.Session;
@@ -22,11 +23,11 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PrepareTransactionResponse;
 import io.mq.proto.TransactRequest;
-import io.mq.proto.TransactResponse;
 import io.mq.proto.TransactStreamRequest;
 import io.mq.proto.TransactStreamResponse;
 import io.mq.proto.TransactionOffset;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -45,9 +46,9 @@ public final class TransactionCalls {
     /** Returns a copy of the service in which this class handles the transaction calls. */
     public ServerServiceDefinition in(ServerServiceDefinition service) {
         RawMethods methods = new RawMethods(service);
-        methods.replace(MessageQueueServiceGrpc.getTransactMethod(), handler(this::transact));
-        methods.replace(MessageQueueServiceGrpc.getPrepareTransactionMethod(), handler(TransactionCalls::prepare));
-        methods.replace(MessageQueueServiceGrpc.getDecideTransactionMethod(), handler(TransactionCalls::decide));
+        methods.replace(
+                MessageQueueServiceGrpc.getTransactMethod(),
+                handler(TransactionCalls::transact, TransactionMessages::toProto));
         var stream = MessageQueueServiceGrpc.getTransactStreamMethod();
         methods.replace(
                 stream, stream.getRequestMarshaller(), stream.getResponseMarshaller(), (call, headers) -> open(call));
@@ -58,6 +59,12 @@ public final class TransactionCalls {
                         state -> AbortTransactionResponse.newBuilder()
                                 .setState(TransactionMessages.toProto(state))
                                 .build()));
+        methods.replace(
+                MessageQueueServiceGrpc.getPrepareTransactionMethod(),
+                handler(TransactionCalls::prepare, done -> PrepareTransactionResponse.getDefaultInstance()));
+        methods.replace(
+                MessageQueueServiceGrpc.getDecideTransactionMethod(),
+                handler(TransactionCalls::decide, TransactionCalls::decided));
         methods.replace(
                 MessageQueueServiceGrpc.getListTransactionsMethod(), handler(this::list, TransactionMessages::toProto));
         methods.replace(
@@ -74,14 +81,11 @@ public final class TransactionCalls {
                 responses.send(caller, () -> call.apply(auth.currentSession().transactions(), request), toProto);
     }
 
-    private <Q, A> ServerCalls.UnaryMethod<Q, A> handler(BiFunction<TransactionSession, Q, CompletableFuture<A>> call) {
-        return handler(call, Function.identity());
-    }
-
     private TransactStream open(ServerCall<TransactStreamRequest, TransactStreamResponse> call) {
         Session session = auth.currentSession();
+        Executor loop = responses.loop();
         return streams.open(onEnded -> new TransactStream(
-                call, session, request -> run(session.transactions(), request), responses.loop(), onEnded));
+                call, session, request -> run(session.transactions(), request, loop), loop, onEnded));
     }
 
     /** Ends all streams after their running requests. Called at shutdown. */
@@ -89,41 +93,48 @@ public final class TransactionCalls {
         streams.endAll("use another node, or retry after this node restarts");
     }
 
-    private CompletableFuture<TransactStreamResponse> run(TransactionSession session, TransactStreamRequest request) {
-        TransactStreamResponse.Builder response = TransactStreamResponse.newBuilder();
+    private static CompletableFuture<TransactStreamResponse> run(
+            TransactionSession session, TransactStreamRequest request, Executor loop) {
         if (!request.getTransact().getOffsetsList().stream().allMatch(TransactionOffset::hasGeneration)) {
             throw Bounds.invalid("offsets", "need a generation on a stream; call Transact for offsets without one");
         }
-        CompletableFuture<TransactStreamResponse.Builder> result = switch (request.getRequestCase()) {
-            case TRANSACT -> transact(session, request.getTransact()).thenApply(response::setTransact);
-            case PREPARE -> prepare(session, request.getPrepare()).thenApply(response::setPrepare);
-            case DECIDE -> decide(session, request.getDecide()).thenApply(response::setDecide);
+        TransactStreamResponse.Builder response = TransactStreamResponse.newBuilder();
+        return switch (request.getRequestCase()) {
+            case TRANSACT ->
+                transact(session, request.getTransact())
+                        .thenApplyAsync(
+                                receipt -> response.setTransact(TransactionMessages.toProto(receipt))
+                                        .build(),
+                                loop);
+            case PREPARE ->
+                prepare(session, request.getPrepare())
+                        .thenApplyAsync(
+                                done -> response.setPrepare(PrepareTransactionResponse.getDefaultInstance())
+                                        .build(),
+                                loop);
+            case DECIDE ->
+                decide(session, request.getDecide())
+                        .thenApplyAsync(
+                                state -> response.setDecide(decided(state)).build(), loop);
             case REQUEST_NOT_SET -> throw Bounds.invalid("request", "must have transact, prepare or decide");
         };
-        return result.thenApply(TransactStreamResponse.Builder::build);
     }
 
-    /** The response can be large, so it is built on the event loop, and not on the thread that applies commands. */
-    private CompletableFuture<TransactResponse> transact(TransactionSession session, TransactRequest request) {
-        return session.transact(TransactionMessages.request(request))
-                .thenApplyAsync(TransactionMessages::toProto, responses.loop());
+    private static CompletableFuture<TransactionReceipt> transact(TransactionSession session, TransactRequest request) {
+        return session.transact(TransactionMessages.request(request));
     }
 
-    private static CompletableFuture<PrepareTransactionResponse> prepare(
-            TransactionSession session, PrepareTransactionRequest request) {
-        return session.prepare(request.getXid(), TransactionMessages.request(request))
-                .thenApply(done -> PrepareTransactionResponse.getDefaultInstance());
+    private static CompletableFuture<Void> prepare(TransactionSession session, PrepareTransactionRequest request) {
+        return session.prepare(request.getXid(), TransactionMessages.request(request));
     }
 
-    private static CompletableFuture<DecideTransactionResponse> decide(
-            TransactionSession session, DecideTransactionRequest request) {
-        return applyDecision(session, request)
-                .thenApply(state -> DecideTransactionResponse.newBuilder()
-                        .setState(TransactionMessages.toProto(state))
-                        .build());
+    private static DecideTransactionResponse decided(TransactionState state) {
+        return DecideTransactionResponse.newBuilder()
+                .setState(TransactionMessages.toProto(state))
+                .build();
     }
 
-    private static CompletableFuture<TransactionState> applyDecision(
+    private static CompletableFuture<TransactionState> decide(
             TransactionSession session, DecideTransactionRequest request) {
         boolean isCommit = switch (request.getDecision()) {
             case COMMIT -> true;
