@@ -33,6 +33,7 @@ final class BatchMatcher {
     private static final long REORDERING_MILLIS = 1000;
 
     private final List<Journaled> batches = new ArrayList<>();
+    private final List<Range> placedOffsets = new ArrayList<>();
     private final Set<Fingerprint> idempotent = new HashSet<>();
 
     /**
@@ -108,6 +109,7 @@ final class BatchMatcher {
         Journaled placed = new Journaled(header, true);
         placed.offset = header.baseOffset();
         batches.add(placed);
+        placedOffsets.add(new Range(header.baseOffset(), header.nextOffset()));
     }
 
     void addCompaction() {
@@ -121,7 +123,10 @@ final class BatchMatcher {
     /** Sets the offsets of the added batches. */
     void match(LogRepair log, SegmentCopies copies) throws IOException {
         findStored(log, copies);
-        List<Range> gaps = log.missing();
+        // A large batch's header bounds the gaps on both sides, even if the batch itself is lost.
+        List<Range> gaps = log.missing().stream()
+                .flatMap(gap -> gap.without(placedOffsets).stream())
+                .toList();
         List<Journaled> pending = new ArrayList<>();
         long next = log.known().start();
         boolean hasMatch = false;

@@ -532,6 +532,24 @@ class OfflineRecoveryTest {
     }
 
     @Test
+    void journaledMessagesAroundALostLargeBatchAreKept() throws IOException {
+        start();
+        publish("first");
+        restart();
+        publish("second");
+        String large = "x".repeat((256 << 10) - 8);
+        publish("before", large, "between", large);
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        Stream.of("before", "xxxx", "between").forEach(text -> damage(ORDERS, text));
+
+        recover();
+
+        assertThat(node.fetch("orders", 0, 2)).containsExactly("before");
+        assertThat(node.fetch("orders", 0, 4)).containsExactly("between");
+    }
+
+    @Test
     void historyOfWhichOnlyAManifestIsLeftIsAccepted() throws IOException {
         MemoryObjectStore objects = new MemoryObjectStore();
         store = Optional.of(objects);
