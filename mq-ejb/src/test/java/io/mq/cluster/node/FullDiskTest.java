@@ -5,10 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.cluster.Leadership;
+import io.mq.core.cluster.Operation;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.DiskFullException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +46,53 @@ class FullDiskTest {
                     .withMessageContaining("node 'n1' has a full or slow disk");
             stoppingLeaderHandsOverToTheNodeWithDiskSpace(cluster);
             onlyDeletionsSucceedWhileTheMajorityNeedsTheFullNode(cluster);
+        }
+    }
+
+    /** A transaction that it ran would prepare in its working shards, and block their messages until it is recovered. */
+    @Test
+    void nodeServesNoTransactionsWhileAFullDiskHasStoppedOneOfItsLogs() throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2", "n3")) {
+            RefusingDisk disk = new RefusingDisk();
+            cluster.start("n1", directory.resolve("n1"));
+            cluster.start("n2", directory.resolve("n2"));
+            cluster.start("n3", directory.resolve("n3"), disk);
+            Broker full = cluster.node("n3").broker();
+            BooleanSupplier servesAsFollower = () -> full.leaderships().stream().noneMatch(Leadership::isLeading)
+                    && full.router().route(Operation.MESSAGES) == Leadership.ALONE;
+            await().atMost(SOON).until(servesAsFollower::getAsBoolean);
+            // The log reopens after a few seconds, which polling could miss.
+            AtomicBoolean hasForwarded = new AtomicBoolean();
+            full.leadership().onChange(() -> {
+                if (full.router().route(Operation.MESSAGES) != Leadership.ALONE) {
+                    hasForwarded.set(true);
+                }
+            });
+
+            disk.refusesNextPayload.set(true);
+            cluster.publish("x".repeat(400_000));
+
+            await().atMost(SOON).untilTrue(hasForwarded);
+            await().atMost(SOON).until(servesAsFollower::getAsBoolean);
+        }
+    }
+
+    /** Reports no free space, which keeps its node from leading, and can refuse a payload of the Raft log. */
+    private static final class RefusingDisk extends LocalCluster.FullDisk {
+
+        final AtomicBoolean refusesNextPayload = new AtomicBoolean();
+
+        @Override
+        protected DiskFile opened(Path path, DiskFile file) {
+            return new ForwardingFile(file) {
+                @Override
+                public int write(ByteBuffer source, long position) throws IOException {
+                    if (path.toString().contains("payloads") && refusesNextPayload.getAndSet(false)) {
+                        throw new DiskFullException(path, new IOException("No space left on device"));
+                    }
+                    return super.write(source, position);
+                }
+            };
         }
     }
 

@@ -104,7 +104,7 @@ final class LocalCluster implements Closeable {
     }
 
     /** Reports no free space, but still accepts writes. */
-    private static final class FullDisk extends ForwardingDisk {
+    static class FullDisk extends ForwardingDisk {
 
         FullDisk() {
             super(new NioDisk());

@@ -197,7 +197,7 @@ final class ReplicaMaintenance {
     }
 
     boolean isLagging() {
-        return isStalled || lag.whyLagging().isPresent();
+        return isStalled || fullDisk.isWaitingForSpace() || lag.whyLagging().isPresent();
     }
 
     boolean isLeading() {
