@@ -152,7 +152,7 @@ public final class GrpcServer implements Closeable {
         GroupCoordinators coordinators =
                 new GroupCoordinators(broker, forwarding, loops, consumeConfig, config.callsPerConnectionMax());
         BatchCalls batches = new BatchCalls(broker, auth, coordinators, responses, loops, consumeConfig);
-        TransactionCalls transactions = new TransactionCalls(auth, responses);
+        TransactionCalls transactions = new TransactionCalls(broker, auth, responses);
         AdminService admin = new AdminService(
                 broker, InstantSource.system(), responses, new LeaderWatches(broker, loops, queries), auth);
         LongLivedCalls longLived = new LongLivedCalls(loops, auth);
@@ -162,7 +162,6 @@ public final class GrpcServer implements Closeable {
         OutboundFlowInterceptor outboundFlows =
                 new OutboundFlowInterceptor(sendBudget, new SendBuffers(memory.account(Share.GRPC_BUFFERS)));
         InboundBudget inbound = new InboundBudget(memory.account(Share.GRPC_REQUESTS), loops, outboundFlows);
-        broker.leadership().onChange(batches::endAllUnlessLeading);
         try {
             ServerServiceDefinition basic =
                     transactions.in(new ConnectionCalls(broker.connections(), auth, responses, longLived)

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.DecideTransactionRequest;
@@ -133,13 +135,17 @@ class TransactStreamTest {
             others.awaitPong();
             commit("t", "x".repeat(25_000));
 
-            StatusRuntimeException end = stream.awaitFailure();
-            server.disk().releaseFsyncs();
-
-            assertThat(end.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
-            assertThat(StatusMapping.fromStatus(end)).isEmpty();
-            await().until(() -> stored().contains("running"));
+            assertIsInterruption(stream.awaitFailure());
         }
+    }
+
+    /** The status must have no reason, because the request that waits for its fsync still takes effect. */
+    private void assertIsInterruption(StatusRuntimeException end) {
+        server.disk().releaseFsyncs();
+
+        assertThat(end.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
+        assertThat(StatusMapping.fromStatus(end)).isEmpty();
+        await().until(() -> stored().contains("running"));
     }
 
     @Test
@@ -153,6 +159,39 @@ class TransactStreamTest {
         assertThat(stream.next().hasTransact()).isTrue();
         assertThatEnd(stream.awaitFailure()).hasReason(Reason.TOPIC_NOT_FOUND);
         assertThat(stored()).containsExactly("forwarded");
+    }
+
+    @Test
+    void forwarderThatIsOutOfMemoryDoesNotClaimThatTheRunningRequestFailed() throws Exception {
+        leadership.leads("n1", server.address());
+        openAt(follower);
+        server.disk().holdFsyncs();
+        commit("t", "running");
+        await().until(server.disk()::isHanging);
+        MemoryAccount forwarding = follower.broker().memory().account(Share.FORWARDING);
+
+        forwarding.charge(forwarding.limit());
+        commit("t", "refused");
+        StatusRuntimeException end = stream.awaitFailure();
+        forwarding.release(forwarding.limit());
+
+        assertIsInterruption(end);
+    }
+
+    @Test
+    void formerLeaderAnswersTheRunningRequestAndThenEndsTheStream() throws Exception {
+        leadership.thisNodeLeads();
+        follower.createTopic("t", 1);
+        openAt(follower);
+        follower.disk().holdFsyncs();
+        commit("t", "running");
+        await().until(follower.disk()::isHanging);
+
+        leadership.leads("n1", server.address());
+        follower.disk().releaseFsyncs();
+
+        assertThat(stream.next().hasTransact()).isTrue();
+        assertThatEnd(stream.awaitFailure()).hasReason(Reason.NOT_LEADER);
     }
 
     @Test

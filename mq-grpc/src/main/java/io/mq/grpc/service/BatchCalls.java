@@ -6,8 +6,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.mq.core.broker.Broker;
-import io.mq.core.cluster.Operation;
-import io.mq.core.error.BrokerException;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
@@ -27,7 +25,6 @@ import io.mq.grpc.publish.PublishStream;
 import io.mq.grpc.publish.PublishStreamMessages;
 import io.mq.grpc.publish.ReceivedFrame;
 import io.mq.grpc.transport.EventLoops;
-import io.mq.grpc.transport.OpenStreams;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.grpc.wire.RawResponse;
 import io.mq.grpc.wire.RecordMessages;
@@ -50,7 +47,7 @@ public final class BatchCalls {
     private final EventLoops loops;
     private final InFlightFrameLimit frameLimit = new InFlightFrameLimit();
     private final ConsumeConfig consumeConfig;
-    private final OpenStreams<PublishStream> streams = new OpenStreams<>();
+    private final WriteStreams<PublishStream> streams;
 
     public BatchCalls(
             Broker broker,
@@ -65,6 +62,7 @@ public final class BatchCalls {
         this.responses = responses;
         this.loops = loops;
         this.consumeConfig = consumeConfig;
+        this.streams = new WriteStreams<>(broker);
     }
 
     /** Returns a copy of the service in which this class handles the batch calls. */
@@ -130,7 +128,7 @@ public final class BatchCalls {
     }
 
     private StreamObserver<StreamRequest> publishStream(StreamObserver<PublishStreamResponse> caller) {
-        PublishStream opened = streams.open(onEnded -> new PublishStream(
+        return streams.open(onEnded -> new PublishStream(
                 auth.currentSession(),
                 (ServerCallStreamObserver<PublishStreamResponse>) caller,
                 loops.current(),
@@ -138,10 +136,6 @@ public final class BatchCalls {
                 broker.memory().account(Share.JOURNAL),
                 frameLimit,
                 onEnded));
-        // Check the leadership again. If this node lost it just before the stream was registered, the leadership
-        // listener has missed this stream.
-        endAllUnlessLeading();
-        return opened;
     }
 
     private void publishBatch(ReceivedFrame frame, StreamObserver<PublishBatchResponse> caller) {
@@ -159,15 +153,6 @@ public final class BatchCalls {
                             RecordMessages.deduplicationId(frame.deduplicationId()));
                 },
                 PublishStreamMessages::toProto);
-    }
-
-    /**
-     * Ends all publish streams if this node can no longer accept publishes, so that clients reconnect to the leader.
-     */
-    public void endAllUnlessLeading() {
-        if (!broker.router().route(Operation.MESSAGES).isLeading()) {
-            streams.endAll(BrokerException.notLeading("this node is not the leader; retry the call"));
-        }
     }
 
     /** Ends all publish streams at shutdown. */

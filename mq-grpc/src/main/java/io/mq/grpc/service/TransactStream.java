@@ -17,8 +17,8 @@ import java.util.function.Function;
  * Handles a TransactStream call, one request at a time. The next request is read only when the client is reading the
  * responses.
  *
- * <p>A refusal tells the client that its request has not taken effect, so a shutdown or a revocation ends the
- * stream only between two requests.
+ * <p>A refusal tells the client that its request has not taken effect, so a shutdown, a leader change or a
+ * revocation ends the stream only between two requests.
  *
  * <p>Confined to the call's event loop, except for {@link #endLater}.
  */

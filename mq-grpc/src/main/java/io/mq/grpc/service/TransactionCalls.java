@@ -3,6 +3,7 @@ package io.mq.grpc.service;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionReceipt;
@@ -11,7 +12,6 @@ import io.mq.core.message.Bounds;
 import io.mq.core.session.Session;
 import io.mq.core.session.TransactionSession;
 import io.mq.grpc.auth.AuthInterceptor;
-import io.mq.grpc.transport.OpenStreams;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.grpc.wire.TransactionMessages;
 import io.mq.proto.AbortTransactionResponse;
@@ -36,11 +36,12 @@ public final class TransactionCalls {
 
     private final AuthInterceptor auth;
     private final UnaryResponder responses;
-    private final OpenStreams<TransactStream> streams = new OpenStreams<>();
+    private final WriteStreams<TransactStream> streams;
 
-    public TransactionCalls(AuthInterceptor auth, UnaryResponder responses) {
+    public TransactionCalls(Broker broker, AuthInterceptor auth, UnaryResponder responses) {
         this.auth = auth;
         this.responses = responses;
+        this.streams = new WriteStreams<>(broker);
     }
 
     /** Returns a copy of the service in which this class handles the transaction calls. */
