@@ -4,27 +4,19 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Opens files for direct I/O where the file system is known to support it. Thread-safe. */
 final class DirectChannels {
 
     private static final Logger LOG = System.getLogger(DirectChannels.class.getName());
 
-    /** These keep the page cache consistent with direct writes. Others ignore the option, or restrict mixing the two. */
-    private static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
-
-    /** The result for each device, because finding a file system's type reads the whole mount table. */
-    private static final Map<Object, Boolean> IS_SUPPORTED = new ConcurrentHashMap<>();
+    private static final DirectSupport SUPPORT = new DirectSupport();
 
     /** Empty if this JDK has no such option. */
     private static final Optional<OpenOption> DIRECT = findDirectOption();
@@ -37,7 +29,9 @@ final class DirectChannels {
      */
     static Optional<FileChannel> open(Path file, Object fileKey) {
         try {
-            if (fileKey == null || DIRECT.isEmpty() || !isSupported(file)) {
+            if (fileKey == null
+                    || DIRECT.isEmpty()
+                    || !SUPPORT.isSupported(Files.getAttribute(file, "unix:dev"), file)) {
                 return Optional.empty();
             }
             FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, DIRECT.get());
@@ -70,23 +64,5 @@ final class DirectChannels {
         } catch (IOException e) {
             return null;
         }
-    }
-
-    private static boolean isSupported(Path file) throws IOException {
-        Object device = Files.getAttribute(file, "unix:dev");
-        // The first result stays if the file system cannot be found, as in a chroot.
-        if (IS_SUPPORTED.putIfAbsent(device, false) == null) {
-            FileStore store = Files.getFileStore(file);
-            boolean isSupported =
-                    FILE_SYSTEMS.contains(store.type()) && DiskFile.PAGE_BYTES % store.getBlockSize() == 0;
-            IS_SUPPORTED.put(device, isSupported);
-            LOG.log(
-                    Level.INFO,
-                    "Large writes to {0} ({1}) use {2}",
-                    store.name(),
-                    store.type(),
-                    isSupported ? "direct I/O" : "the page cache");
-        }
-        return IS_SUPPORTED.get(device);
     }
 }
