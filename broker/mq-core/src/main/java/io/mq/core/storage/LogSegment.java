@@ -3,7 +3,6 @@ package io.mq.core.storage;
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DirectWriter;
-import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.task.Action;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +26,6 @@ import java.util.function.ToLongFunction;
  * <p>One thread writes. Any number of threads may read the first {@link #size()} bytes.
  */
 final class LogSegment {
-
-    /** How much is read without knowing whether the batches fit. */
-    private static final int READ_AHEAD_BYTES = 64 << 10;
 
     private final OpenFiles files;
     private final Path directory;
@@ -326,7 +321,7 @@ final class LogSegment {
             int length = Math.min(Math.max(bytesMax, RecordBatch.HEADER_BYTES), end - from);
             // A short read is not an error yet, because the batches before a truncation are intact.
             ByteBuffer bytes = buffers.apply(length);
-            readWhileBatchesFit(lease.file(), from, bytes);
+            SegmentBatches.readWhileBatchesFit(lease.file(), from, bytes);
             if (bytes.position() < Math.min(length, RecordBatch.HEADER_BYTES)) {
                 throw endsEarly(from + bytes.position(), end);
             }
@@ -342,25 +337,8 @@ final class LogSegment {
         }
     }
 
-    /** Fills a buffer, but stops early at a batch that does not fit, whose bytes the next read would fetch again. */
-    private static void readWhileBatchesFit(DiskFile source, int from, ByteBuffer bytes) throws IOException {
-        int length = bytes.limit();
-        int nextBatch = 0;
-        do {
-            int wanted = Math.max(bytes.position() + READ_AHEAD_BYTES, nextBatch + RecordBatch.HEADER_BYTES);
-            source.readFully(bytes.limit(Math.min(length, wanted)), (long) from + bytes.position());
-            while (nextBatch + RecordBatch.HEADER_BYTES <= bytes.position()) {
-                int batchBytes = RecordBatch.frameSize(bytes, nextBatch);
-                if (batchBytes < 0 || batchBytes > length - nextBatch) {
-                    return;
-                }
-                nextBatch += batchBytes;
-            }
-        } while (!bytes.hasRemaining() && bytes.position() < length);
-    }
-
     private LogSlice sliceOf(ByteBuffer bytes, int position, LogCursor cursor) throws CorruptFileException {
-        List<RecordBatch> batches = checkedBatches(bytes, position, cursor.nextOffset());
+        List<RecordBatch> batches = SegmentBatches.checkAll(file, bytes, position, cursor.nextOffset());
         return new LogSlice(baseOffset, version.digest(), position, batches, bytes.slice(0, LogSlice.sizeOf(batches)));
     }
 
@@ -377,54 +355,11 @@ final class LogSegment {
             if (!bytes.slice(0, RecordBatch.HEADER_BYTES).equals(header)) {
                 throw new CorruptFileException(file, reserved, "batch header differs from its copy in the journal");
             }
-            return check(bytes, reserved, RecordBatch.wrap(header).baseOffset());
+            return SegmentBatches.check(
+                    file, bytes, reserved, RecordBatch.wrap(header).baseOffset());
         } catch (NoSuchFileException e) {
             throw new CorruptFileException(file, reserved, "the journal has a batch here, but the file is missing");
         }
-    }
-
-    private List<RecordBatch> checkedBatches(ByteBuffer bytes, int position, long wantedOffset)
-            throws CorruptFileException {
-        List<RecordBatch> batches = new ArrayList<>();
-        long expected = wantedOffset;
-        for (int at = 0; at < bytes.limit(); ) {
-            int rest = bytes.limit() - at;
-            int length = RecordBatch.frameSize(bytes, at);
-            if (at > 0 && (rest < RecordBatch.HEADER_BYTES || length > rest)) {
-                break;
-            }
-            // If the length is invalid, pass all remaining bytes to check(), which then reports the corruption.
-            int bounded = length < 0 || length > rest ? rest : length;
-            try {
-                batches.add(check(bytes.slice(at, bounded), position + at, expected));
-            } catch (CorruptFileException e) {
-                if (batches.isEmpty()) {
-                    throw e;
-                }
-                // Return the intact batches. The next read starts at the corrupt batch and reports it.
-                break;
-            }
-            expected = batches.get(batches.size() - 1).nextOffset();
-            at += bounded;
-        }
-        return batches;
-    }
-
-    /** Verifies that a batch is intact and contains {@code wantedOffset}. */
-    private RecordBatch check(ByteBuffer bytes, int position, long wantedOffset) throws CorruptFileException {
-        RecordBatch batch = RecordBatch.wrap(bytes);
-        Optional<String> damage = batch.damage();
-        if (damage.isPresent()) {
-            throw new CorruptFileException(file, position, damage.get());
-        }
-        if (wantedOffset < batch.baseOffset() || wantedOffset >= batch.nextOffset()) {
-            throw new CorruptFileException(
-                    file,
-                    position,
-                    "batch with offset %d expected, found offsets %d to %d"
-                            .formatted(wantedOffset, batch.baseOffset(), batch.nextOffset() - 1));
-        }
-        return batch;
     }
 
     /** Fills a buffer from a file position. Throws if the file ends too early. */
@@ -636,7 +571,7 @@ final class LogSegment {
         try (OpenFiles.Lease lease = files.acquire(file)) {
             BatchScanner scanner = new BatchScanner(file, lease.file(), from, size);
             while (scanner.hasBatch() && scanner.position() - from < bytesMax) {
-                expected.moveTo(check(scanner.batch(), scanner.position(), expected.nextOffset())
+                expected.moveTo(SegmentBatches.check(file, scanner.batch(), scanner.position(), expected.nextOffset())
                         .nextOffset());
                 scanner.advance();
             }
