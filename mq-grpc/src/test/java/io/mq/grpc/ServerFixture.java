@@ -35,6 +35,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,6 +84,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
     private GrpcServer server;
     private Leadership leadership = Leadership.ALONE;
     private ManagedChannel channel;
+    private volatile Duration sessionClockLead = Duration.ZERO;
 
     /** The heap size for the memory budget. It is fixed, so that the limits do not depend on the machine. */
     private long heapBytes = 1 << 30;
@@ -128,7 +132,7 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
                 tls.peers()::isNode,
                 ExternalUsers.NONE,
                 Audit.NONE,
-                SessionPlatform.real());
+                new SessionPlatform(() -> Instant.now().plus(sessionClockLead), System::nanoTime, new SecureRandom()));
         server = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, tls);
         channel = newChannel();
     }
@@ -158,6 +162,12 @@ final class ServerFixture implements BeforeEachCallback, AfterEachCallback {
 
     Broker broker() {
         return broker;
+    }
+
+    /** Sets the clock for credentials ahead, and ends the calls whose credentials have then expired. */
+    void expireCredentials(Duration lead) {
+        sessionClockLead = lead;
+        sessions.endUnauthorized();
     }
 
     Sessions sessions() {

@@ -4,14 +4,24 @@ import static io.mq.grpc.FailedCallAssert.assertThatEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.User;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import io.mq.core.message.TopicConfig;
+import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.DecideTransactionRequest;
+import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PingResponse;
@@ -23,7 +33,11 @@ import io.mq.proto.TransactionOffset;
 import io.mq.proto.TransactionPublish;
 import io.mq.proto.TransactionState;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,17 +54,21 @@ class TransactStreamTest {
     @RegisterExtension
     final ServerFixture follower = ServerFixture.with().ledBy(leadership);
 
+    @RegisterExtension
+    final ServerFixture secured =
+            ServerFixture.with("mq.access.sign-in=required").ledBy(leadership);
+
     private BidiStreamClient<TransactStreamRequest, TransactStreamResponse> stream;
 
     @BeforeEach
-    void open() {
+    void createTopicAndOpen() {
         server.createTopic("t", 1);
-        openAt(server);
+        open(server.calls());
     }
 
-    private void openAt(ServerFixture node) {
+    private void open(MessageQueueServiceStub stub) {
         stream = new BidiStreamClient<>(true) {};
-        var unused = node.calls().transactStream(stream);
+        var unused = stub.transactStream(stream);
     }
 
     private static TransactionPublish.Builder to(String topic, String payload) {
@@ -151,7 +169,7 @@ class TransactStreamTest {
     @Test
     void forwardedStreamIsAnsweredAndRefusedByTheLeader() throws Exception {
         leadership.leads("n1", server.address());
-        openAt(follower);
+        open(follower.calls());
 
         commit("t", "forwarded");
         commit("missing", "refused");
@@ -164,7 +182,7 @@ class TransactStreamTest {
     @Test
     void forwarderThatIsOutOfMemoryDoesNotClaimThatTheRunningRequestFailed() throws Exception {
         leadership.leads("n1", server.address());
-        openAt(follower);
+        open(follower.calls());
         server.disk().holdFsyncs();
         commit("t", "running");
         await().until(server.disk()::isHanging);
@@ -182,7 +200,7 @@ class TransactStreamTest {
     void formerLeaderAnswersTheRunningRequestAndThenEndsTheStream() throws Exception {
         leadership.thisNodeLeads();
         follower.createTopic("t", 1);
-        openAt(follower);
+        open(follower.calls());
         follower.disk().holdFsyncs();
         commit("t", "running");
         await().until(follower.disk()::isHanging);
@@ -192,6 +210,38 @@ class TransactStreamTest {
 
         assertThat(stream.next().hasTransact()).isTrue();
         assertThatEnd(stream.awaitFailure()).hasReason(Reason.NOT_LEADER);
+    }
+
+    @Test
+    void streamThatWaitedForAnElectionAnswersTheRunningRequestBeforeItsTokenExpires() throws Exception {
+        leadership.thisNodeLeads();
+        secured.broker().topics().create("t", 1, TopicConfig.DEFAULTS).join();
+        Optional<Instant> expiry = Optional.of(Instant.now().plus(Duration.ofHours(1)));
+        for (AccessEntry entry : List.of(
+                new User("owner", Optional.empty(), Set.of("admin"), "").toEntry(),
+                AccessToken.of("mq_token", "owner", "short", Instant.EPOCH, expiry, List.of())
+                        .toEntry())) {
+            secured.broker().accessEntries().put(entry, Expected.ANYTHING).join();
+        }
+        Metadata headers = new Metadata();
+        headers.put(AuthInterceptor.AUTHORIZATION, "Bearer mq_token");
+        ClientInterceptor token = MetadataUtils.newAttachHeadersInterceptor(headers);
+        var admin = AdminServiceGrpc.newBlockingStub(secured.channel()).withInterceptors(token);
+        var unused = admin.ping(PingRequest.getDefaultInstance());
+        leadership.nobodyLeads();
+        open(secured.calls().withInterceptors(token));
+        // The server answers this call after it has received the stream.
+        unused = admin.ping(PingRequest.getDefaultInstance());
+        leadership.thisNodeLeads();
+        secured.disk().holdFsyncs();
+        commit("t", "running");
+        await().until(secured.disk()::isHanging);
+
+        secured.expireCredentials(Duration.ofHours(2));
+        secured.disk().releaseFsyncs();
+
+        assertThat(stream.next().hasTransact()).isTrue();
+        assertThatEnd(stream.awaitFailure()).hasReason(Reason.UNAUTHENTICATED);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.mq.core.error.BrokerException;
 import io.mq.core.session.Session;
 import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.RawBytes;
@@ -103,7 +104,14 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
                 .equals(MessageQueueServiceGrpc.getConsumeMethod().getFullMethodName());
         this.session = caller.getMethodDescriptor().getType() == MethodType.UNARY
                 ? session
-                : session.longLived(reason -> loop.execute(() -> endNow(StatusMapping.toException(reason))));
+                : session.longLived(reason -> loop.execute(() -> endUnauthorized(reason)));
+    }
+
+    /** A local handler watches the credentials itself, and can first answer the requests that it is running. */
+    private void endUnauthorized(BrokerException reason) {
+        if (localListener == null) {
+            endNow(StatusMapping.toException(reason));
+        }
     }
 
     MethodDescriptor<?, ?> method() {
