@@ -51,7 +51,7 @@ class FullDiskTest {
 
     /** A transaction that it ran would prepare in its working shards, and block their messages until it is recovered. */
     @Test
-    void nodeServesNoTransactionsWhileAFullDiskHasStoppedOneOfItsLogs() throws IOException {
+    void nodeForwardsWritesWhileAFullDiskHasStoppedOneOfItsLogs() throws IOException {
         try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2", "n3")) {
             RefusingDisk disk = new RefusingDisk();
             cluster.start("n1", directory.resolve("n1"));
@@ -64,16 +64,21 @@ class FullDiskTest {
             // The log reopens after a few seconds, which polling could miss.
             AtomicBoolean hasForwarded = new AtomicBoolean();
             full.leadership().onChange(() -> {
-                if (full.router().route(Operation.MESSAGES) != Leadership.ALONE) {
+                if (full.leadership().isLagging()
+                        && full.router().route(Operation.MESSAGES).otherLeader().isPresent()) {
                     hasForwarded.set(true);
                 }
             });
 
-            disk.refusesNextPayload.set(true);
-            cluster.publish("x".repeat(400_000));
+            // Each shard has one partition, so one of the stopped logs is the catalog's.
+            for (int partition = 0; partition < 2; partition++) {
+                hasForwarded.set(false);
+                disk.refusesNextPayload.set(true);
+                cluster.publishTo(partition, "x".repeat(400_000));
 
-            await().atMost(SOON).untilTrue(hasForwarded);
-            await().atMost(SOON).until(servesAsFollower::getAsBoolean);
+                await().atMost(SOON).untilTrue(hasForwarded);
+                await().atMost(SOON).until(servesAsFollower::getAsBoolean);
+            }
         }
     }
 

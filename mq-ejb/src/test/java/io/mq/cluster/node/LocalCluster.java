@@ -225,12 +225,24 @@ final class LocalCluster implements Closeable {
         });
     }
 
+    /** Publishes to a partition of a topic with two partitions. */
+    void publishTo(int partition, String payload) {
+        await().atMost(SOON).ignoreExceptions().until(() -> {
+            publish(leader().broker, 2, OptionalInt.of(partition), payload);
+            return true;
+        });
+    }
+
     static void publish(Broker broker, String payload) {
-        broker.topics().create("orders", 1, TopicConfig.DEFAULTS).join();
+        publish(broker, 1, OptionalInt.empty(), payload);
+    }
+
+    private static void publish(Broker broker, int partitions, OptionalInt partition, String payload) {
+        broker.topics().create("orders", partitions, TopicConfig.DEFAULTS).join();
         broker.publisher()
                 .publish(new PublishRequest(
                         "orders",
-                        OptionalInt.empty(),
+                        partition,
                         new Record(
                                 Optional.empty(), ByteBuffer.wrap(payload.getBytes(StandardCharsets.UTF_8)), List.of()),
                         false,

@@ -159,7 +159,7 @@ final class ReplicaMaintenance {
             throws IOException {
         if (fullDisk.step()) {
             isUpToDate = false;
-            return closed(FullDiskRecovery.PROBLEM);
+            return closed(FullDiskRecovery.PROBLEM, reportedLeader(members, others));
         }
         // If the replica is stalled, reopen its log only if the log is already closed. Closing it would hang, because
         // that waits until all committed entries are applied.
@@ -167,7 +167,7 @@ final class ReplicaMaintenance {
             reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
-            return closed(LOG_HAS_ENDED);
+            return closed(LOG_HAS_ENDED, Optional.empty());
         }
         ShardStatus status = components.replica().status();
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
@@ -215,11 +215,20 @@ final class ReplicaMaintenance {
         components.replica().setLagging(leadsAnyShard ? isStalled || lag.isBehind() : isLagging);
     }
 
-    private Optional<ShardStatus> closed(String why) {
+    /** Returns the member that says that it leads the shard. A closed Raft log cannot tell. */
+    private Optional<NodeInfo> reportedLeader(List<NodeInfo> members, List<Sample> others) {
+        return PeerStates.ofLeader(others, shard(), term)
+                .flatMap(leader -> members.stream()
+                        .filter(member -> member.peerId().equals(leader.peerId()))
+                        .findAny());
+    }
+
+    /** @param leader the node to which calls are forwarded meanwhile */
+    private Optional<ShardStatus> closed(String why, Optional<NodeInfo> leader) {
         availability = Availability.REPLICA_DOWN;
         problem = why;
         whyUnfit = Optional.of(why);
-        clearLeader();
+        stepAside(leader);
         return Optional.empty();
     }
 
@@ -397,9 +406,13 @@ final class ReplicaMaintenance {
     }
 
     void clearLeader() {
-        otherLeader = Optional.empty();
+        stepAside(Optional.empty());
+    }
+
+    private void stepAside(Optional<NodeInfo> leader) {
+        otherLeader = leader;
         role = Role.ABSENT;
-        components.leadership().update(false, Optional.empty());
+        components.leadership().update(false, leader.map(NodeInfo::addresses));
     }
 
     // --- called from any thread ---
