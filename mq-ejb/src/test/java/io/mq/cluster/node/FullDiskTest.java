@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -58,22 +60,23 @@ class FullDiskTest {
             cluster.start("n2", directory.resolve("n2"));
             cluster.start("n3", directory.resolve("n3"), disk);
             Broker full = cluster.node("n3").broker();
+            ClusterNode membership = cluster.node("n3").clusterNode();
             BooleanSupplier servesAsFollower = () -> full.leaderships().stream().noneMatch(Leadership::isLeading)
                     && full.router().route(Operation.MESSAGES) == Leadership.ALONE;
             await().atMost(SOON).until(servesAsFollower::getAsBoolean);
             // The log reopens after a few seconds, which polling could miss.
             AtomicBoolean hasForwarded = new AtomicBoolean();
             full.leadership().onChange(() -> {
-                if (full.leadership().isLagging()
+                if (membership.problems().contains(FullDiskRecovery.PROBLEM)
                         && full.router().route(Operation.MESSAGES).otherLeader().isPresent()) {
                     hasForwarded.set(true);
                 }
             });
+            disk.isRefusing = true;
 
             // Each shard has one partition, so one of the stopped logs is the catalog's.
             for (int partition = 0; partition < 2; partition++) {
                 hasForwarded.set(false);
-                disk.refusesNextPayload.set(true);
                 cluster.publishTo(partition, "x".repeat(400_000));
 
                 await().atMost(SOON).untilTrue(hasForwarded);
@@ -82,17 +85,18 @@ class FullDiskTest {
         }
     }
 
-    /** Reports no free space, which keeps its node from leading, and can refuse a payload of the Raft log. */
+    /** Reports no free space, which keeps its node from leading, and can refuse one payload of each Raft log. */
     private static final class RefusingDisk extends LocalCluster.FullDisk {
 
-        final AtomicBoolean refusesNextPayload = new AtomicBoolean();
+        private final Set<Path> refusedLogs = ConcurrentHashMap.newKeySet();
+        volatile boolean isRefusing;
 
         @Override
         protected DiskFile opened(Path path, DiskFile file) {
             return new ForwardingFile(file) {
                 @Override
                 public int write(ByteBuffer source, long position) throws IOException {
-                    if (path.toString().contains("payloads") && refusesNextPayload.getAndSet(false)) {
+                    if (isRefusing && path.toString().contains("payloads") && refusedLogs.add(path.getParent())) {
                         throw new DiskFullException(path, new IOException("No space left on device"));
                     }
                     return super.write(source, position);
