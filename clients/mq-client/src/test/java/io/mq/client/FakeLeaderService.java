@@ -32,6 +32,10 @@ final class FakeLeaderService extends AdminServiceImplBase {
         broadcast(current.toBuilder().setNodeId("n").setGrpcAddress(address).build());
     }
 
+    synchronized void clearLeader() {
+        broadcast(current.toBuilder().clearNodeId().clearGrpcAddress().build());
+    }
+
     /** Sets the address of each shard's leader. */
     synchronized void setShardLeaders(List<String> addresses) {
         Leader.Builder next = current.toBuilder()

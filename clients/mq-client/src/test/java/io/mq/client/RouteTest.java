@@ -4,6 +4,7 @@ import static io.mq.client.FakeBroker.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mq.client.internal.producer.ShardPipelines;
@@ -71,6 +72,22 @@ class RouteTest {
         assertThat(all).doesNotHaveDuplicates();
     }
 
+    private static ServerServiceDefinition committing() {
+        return new MessageQueueServiceImplBase() {
+            @Override
+            public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
+                answer.onNext(TransactResponse.getDefaultInstance());
+                answer.onCompleted();
+            }
+        }.bindService();
+    }
+
+    private static Transaction transactionOf(MqClient owner) {
+        Transaction transaction = owner.transaction();
+        transaction.send(TOPIC, Message.of("m"));
+        return transaction;
+    }
+
     @Test
     void streamsOpenDirectlyAtLeader() {
         firstLeaderService.setLeader(third.address());
@@ -129,22 +146,13 @@ class RouteTest {
             @Override
             public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {}
         };
-        var committing = new MessageQueueServiceImplBase() {
-            @Override
-            public void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
-                answer.onNext(TransactResponse.getDefaultInstance());
-                answer.onCompleted();
-            }
-        };
         firstLeaderService.setLeader("");
         try (FakeServer frozen = FakeServer.start(silent.bindService(), firstLeaderService.bindService());
-                FakeServer next = FakeServer.start(committing.bindService());
+                FakeServer next = FakeServer.start(committing());
                 MqClient patient = MqClient.forAddresses(List.of(frozen.address()))
                         .deadline(Duration.ofHours(1))
                         .build()) {
-            Transaction transaction = patient.transaction();
-            transaction.send(TOPIC, Message.of("m"));
-            CompletableFuture<Void> commit = CompletableFuture.runAsync(transaction::commit);
+            CompletableFuture<Void> commit = CompletableFuture.runAsync(transactionOf(patient)::commit);
             await().until(() -> frozen.calls("Transact") == 1);
 
             firstLeaderService.setLeader(next.address());
@@ -217,6 +225,24 @@ class RouteTest {
             send(producer, 0, 10);
         }
         assertStored(10);
+    }
+
+    @Test
+    void clientWithADirectConnectionAlsoLeavesAServerThatIsCutOffFromTheLeader() {
+        try (FakeServer cutOff = FakeServer.start(committing(), firstLeaderService.bindService());
+                FakeServer leader = FakeServer.start(committing());
+                MqClient connected = MqClient.forAddresses(List.of(cutOff.address(), second.address()))
+                        .build()) {
+            firstLeaderService.setLeader(leader.address());
+            await().until(() -> {
+                transactionOf(connected).commit();
+                return leader.calls("Transact") > 0;
+            });
+
+            firstLeaderService.clearLeader();
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> second.calls("WatchLeader") == 1);
+        }
     }
 
     @Test

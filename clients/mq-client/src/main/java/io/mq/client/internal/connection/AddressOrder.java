@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The order in which a client tries its servers. This is the configured order, rotated so that unresponsive servers
- * come last.
+ * come last. Each channel needs its own instance, which remembers how many servers the channel has.
  *
  * <p>Thread-safe.
  */

@@ -88,11 +88,11 @@ public final class Transport {
         AddressOrder order = new AddressOrder();
         // gRPC's default executor for lookups is global, and its threads outlive the client.
         Executor lookups = callbacks.pooled(LOOKUP_THREADS_MAX);
-        Function<String, ManagedChannel> connector =
-                target -> channel(withResolver(NettyChannelBuilder.forTarget(target, security), target, order)
+        BiFunction<String, AddressOrder, ManagedChannel> connector = (target, servers) ->
+                channel(withResolver(NettyChannelBuilder.forTarget(target, security), target, servers)
                         .offloadExecutor(lookups));
         try {
-            channel = connector.apply(config.target);
+            channel = connector.apply(config.target, order);
         } catch (RuntimeException e) {
             loop.stop();
             callbacks.close();
@@ -102,7 +102,7 @@ public final class Transport {
         }
         CallOptions options = config.callOptions.apply(callbacks);
         RandomGenerator random = RandomGenerator.of("SecureRandom");
-        channels = new Channels(address -> connector.apply(config.targetOfAddress.apply(address)));
+        channels = new Channels(address -> connector.apply(config.targetOfAddress.apply(address), new AddressOrder()));
         Routes routes = new Routes(channel, channels, loop);
         connection = new Connection(
                 channel,
