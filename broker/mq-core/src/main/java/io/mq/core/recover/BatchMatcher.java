@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,6 +54,9 @@ final class BatchMatcher {
     /** A batch in the journal. */
     static final class Journaled {
         private final Fingerprint fingerprint;
+        /** Empty if the batch is encrypted in the journal. */
+        private final Optional<Fingerprint> plaintextHeader;
+
         private final long timeMillis;
         private final boolean isApplied;
         private long offset = -1;
@@ -62,6 +66,7 @@ final class BatchMatcher {
 
         private Journaled(RecordBatch batch, boolean isApplied) {
             this.fingerprint = Fingerprint.of(batch);
+            this.plaintextHeader = batch.isEncrypted() ? Optional.empty() : Optional.of(Fingerprint.ofHeader(batch));
             this.timeMillis = batch.appendTimeMillis();
             this.isApplied = isApplied;
         }
@@ -91,6 +96,15 @@ final class BatchMatcher {
                     hasProducer ? batch.baseSequence() : batch.appendTimeMillis(),
                     batch.count(),
                     crc.getValue());
+        }
+
+        /** Returns what stays the same when a stored batch is encrypted later. */
+        static Fingerprint ofHeader(RecordBatch batch) {
+            return new Fingerprint(
+                    batch.producerId(),
+                    batch.producerId() != 0 ? batch.baseSequence() : batch.appendTimeMillis(),
+                    batch.count(),
+                    batch.uncompressedSize());
         }
     }
 
@@ -198,25 +212,46 @@ final class BatchMatcher {
         Map<Fingerprint, Set<Long>> offsets = new HashMap<>();
         Map<Fingerprint, List<Journaled>> wanted =
                 batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
+        Map<Fingerprint, Set<Long>> encryptedLater = new HashMap<>();
+        Map<Fingerprint, List<Journaled>> plaintext = batches.stream()
+                .filter(batch -> batch.plaintextHeader.isPresent())
+                .collect(Collectors.groupingBy(batch -> batch.plaintextHeader.orElseThrow()));
         long oldest =
                 batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
         log.forEachBatchSince(oldest - RETRY_MILLIS, copies, stored -> {
             Fingerprint fingerprint = Fingerprint.of(stored);
             if (wanted.containsKey(fingerprint)) {
                 offsets.computeIfAbsent(fingerprint, first -> new TreeSet<>()).add(stored.baseOffset());
+            } else if (stored.isEncrypted() && plaintext.containsKey(Fingerprint.ofHeader(stored))) {
+                encryptedLater
+                        .computeIfAbsent(Fingerprint.ofHeader(stored), first -> new TreeSet<>())
+                        .add(stored.baseOffset());
             } else if (stored.appendTimeMillis() >= oldest) {
                 unjournaled.put(stored.nextOffset(), stored.baseOffset());
             }
             hasSeenLastBatch |= stored.nextOffset() == log.known().end();
         });
-        // Identical batches published in the same millisecond share a fingerprint. If the segments have more of them
-        // than the journal, skip the earliest, which predate the journal.
-        offsets.forEach((fingerprint, found) -> {
-            Iterator<Journaled> equal = wanted.get(fingerprint).iterator();
-            found.stream()
-                    .skip(Math.max(0, found.size() - wanted.get(fingerprint).size()))
-                    .forEach(offset -> equal.next().offset = offset);
+        offsets.forEach((fingerprint, found) -> assign(wanted.get(fingerprint), found));
+        encryptedLater.forEach((header, found) -> {
+            List<Journaled> candidates = plaintext.get(header).stream()
+                    .filter(batch -> batch.offset < 0 || found.contains(batch.offset))
+                    .toList();
+            // Their contents may differ, so if some are lost, it is unknown which.
+            if (found.size() >= candidates.size()) {
+                assign(candidates, found);
+            }
         });
+    }
+
+    /**
+     * Batches that were published in the same millisecond can share a fingerprint. If the segments have more of them
+     * than the journal, skips the earliest, which predate the journal.
+     */
+    private static void assign(List<Journaled> equal, Set<Long> offsets) {
+        Iterator<Journaled> next = equal.iterator();
+        offsets.stream()
+                .skip(Math.max(0, offsets.size() - equal.size()))
+                .forEach(offset -> next.next().offset = offset);
     }
 
     /**

@@ -856,23 +856,45 @@ class OfflineRecoveryTest {
         restart();
         Readers.Checkpoint early = new Readers.Checkpoint(node.store().load(), Set.of());
         publish("m2-text", "m3-text", "m4-text");
+        encryptAndCrashAfter();
+        checkpoint = Optional.of(early);
+
+        recover();
+
+        assertAllMessages();
+    }
+
+    @Test
+    @Tag("slow")
+    void journaledMessageThatWasEncryptedSinceDoesNotReplaceALostOne() throws IOException {
+        start();
+        publish("lost");
+        restart();
+        publish("plaintext");
+        encryptAndCrashAfter("encrypted");
+        disk.flipBit(SEGMENT, 8L * RecordBatch.HEADER_BYTES);
+
+        recover();
+
+        assertThatThrownBy(() -> read("orders", 0)).hasMessageContaining("range of 1 to 3");
+        assertThat(read("orders", 1)).containsExactly("plaintext", "encrypted");
+    }
+
+    /** Encrypts the first segment, publishes, and crashes. The journal keeps its plaintext files. */
+    private void encryptAndCrashAfter(String... payloads) throws IOException {
         SimulatedDisk plain = disk.afterPowerCut(Survival.EVERYTHING, new Random(0));
         settings.put("mq.encryption.master-key", "5a".repeat(32));
         node.set("mq.encryption.master-key", "5a".repeat(32))
                 .set("mq.checkpoint.interval", "100ms")
                 .restart();
         await().atMost(SOON).until(() -> disk.content(SEGMENT).length > plain.content(SEGMENT).length);
+        publish(payloads);
         crash(Survival.EVERYTHING);
-        checkpoint = Optional.of(early);
         for (Path file : plain.list(ROOT.resolve("journal"))) {
             if (!disk.exists(file)) {
                 disk.replace(file, plain.content(file));
             }
         }
-
-        recover();
-
-        assertAllMessages();
     }
 
     /** Outlasts the first review of the hold. */
