@@ -136,21 +136,25 @@ public final class NewIdentity {
      */
     public void write(List<StateImage> images, Optional<SnapshotId> source) throws IOException {
         BrokerPlatform platform = context.platform();
+        // Older versions would ignore the history id and the retention hold. A shard that has lost its checkpoint gets
+        // the others' level, or the node would write the older format until it has raised the level again.
+        long level = images.stream()
+                .map(image -> image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L))
+                .reduce((long) FeatureLevels.RELEASE_0_4, Math::max);
         for (int shard = 0; shard < images.size(); shard++) {
             StateImage fenced =
                     Fencing.apply(images.get(shard), shard, platform.clock().instant());
-            write(new ShardDirectory(disk, root, shard), detach(fenced, source));
+            write(new ShardDirectory(disk, root, shard), detach(fenced, level, source));
         }
         DataDirectory.writeNodeId(
                 disk, root, platform.newNodeId().get(), platform.clock().instant());
     }
 
-    private StateImage detach(StateImage image, Optional<SnapshotId> source) {
+    private StateImage detach(StateImage image, long level, Optional<SnapshotId> source) {
         // A new Raft log starts at term 0. To a cluster, index 0 would mean that the node has no data.
         LogPosition position = LogPosition.of(Math.max(1, image.applied().index()));
-        // Raise the feature level, because older versions would ignore the history id and the retention hold.
         Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-        numbers.merge(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_4, Math::max);
+        numbers.put(FeatureLevel.LEVEL, level);
         StateImage moved =
                 new StateImage(position, image.nextTopicId(), image.tables()).with(FeatureLevel.NUMBERS, numbers);
         Optional<StoreState.Origin> origin =
