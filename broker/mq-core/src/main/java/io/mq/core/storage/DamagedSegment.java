@@ -125,6 +125,8 @@ public final class DamagedSegment {
         List<DamagedRange> before = ranges;
         log.storage().damaged().whileOpen(() -> {
             SegmentRescue.run(log, segment);
+            // A replica may apply this segment's upload only after the check at startup.
+            log.damage().checkFirstUntiered();
             try (OpenFiles.Lease lease = log.storage().files().acquire(file())) {
                 ranges = List.copyOf(new SegmentSurvey(log, segment, lease.file(), encryption).run());
             }

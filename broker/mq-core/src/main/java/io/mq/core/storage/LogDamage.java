@@ -73,7 +73,9 @@ public final class LogDamage {
     void checkFirstUntiered() throws IOException {
         long base = tier.end();
         LogSegment before = segments.segmentFor(base);
-        if (log.isComplete(before) && tier.findRow(before.baseOffset()).isPresent() && !contains(before, base)) {
+        boolean isTiered =
+                before.baseOffset() < base && tier.findRow(before.baseOffset()).isPresent();
+        if (isTiered && log.isComplete(before) && !contains(before, base)) {
             addMissing(before, base);
         }
     }

@@ -18,6 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log has the segments 0-15, 16-31, 32-47 and 48-55, with batches of 128 bytes. */
 class DamagedSegmentTest {
@@ -176,14 +178,23 @@ class DamagedSegmentTest {
         assertThat(log.damage().awaitsRepair(0)).isTrue();
     }
 
-    @Test
-    void missingFileAfterTheTieredPartIsRepairable() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void missingFileAfterTheTieredPartIsRepairable(boolean isUploadAppliedLate) throws Exception {
         byte[] sound = disk.content(files.get(1));
         disk.delete(files.get(1));
         fixture = LogFixture.open(disk, disk, log.state());
         log = fixture.log();
-        log.tier().add(new TieredSegment(new PartitionId(1, 0), 0, 16, sound.length, 0, 0, false, 0));
-        log.completeRecovery();
+        TieredSegment uploaded = new TieredSegment(new PartitionId(1, 0), 0, 16, sound.length, 0, 0, false, 0);
+        if (isUploadAppliedLate) {
+            log.completeRecovery();
+            log.tier().add(uploaded);
+            // The first report is about the predecessor, which is sound.
+            surveyed(16).resolved();
+        } else {
+            log.tier().add(uploaded);
+            log.completeRecovery();
+        }
 
         surveyed(16).patch(content(sound), NO_KEYS);
 
