@@ -43,6 +43,12 @@ final class BatchMatcher {
      */
     private final Map<Long, Long> unjournaled = new HashMap<>();
 
+    /**
+     * The stored batches that were encrypted after they were journaled, and whose header fits several journaled
+     * batches. Only their position can identify them, so they are matched like gaps.
+     */
+    private final Set<Range> ambiguous = new HashSet<>();
+
     private boolean hasSeenLastBatch;
 
     /** The number of batches before the last command that allows compaction. No later one can have been compacted. */
@@ -79,32 +85,35 @@ final class BatchMatcher {
         boolean isMissing() {
             return isMissing;
         }
+
+        private Range offsets() {
+            return new Range(offset, offset + fingerprint.count);
+        }
     }
 
     /** Identifies a batch across retries, which differ in their timestamps and, if encrypted, in their bytes. */
     private record Fingerprint(long producer, long sequenceOrTime, int count, long content) {
 
         static Fingerprint of(RecordBatch batch) {
-            boolean hasProducer = batch.producerId() != 0;
-            if (hasProducer && batch.isEncrypted()) {
-                return new Fingerprint(batch.producerId(), batch.baseSequence(), batch.count(), batch.producerEpoch());
+            if (batch.producerId() != 0 && batch.isEncrypted()) {
+                return withContent(batch, batch.producerEpoch());
             }
             CRC32C crc = new CRC32C();
             crc.update(batch.bytes().position(RecordBatch.HEADER_BYTES));
-            return new Fingerprint(
-                    batch.producerId(),
-                    hasProducer ? batch.baseSequence() : batch.appendTimeMillis(),
-                    batch.count(),
-                    crc.getValue());
+            return withContent(batch, crc.getValue());
         }
 
         /** Returns what stays the same when a stored batch is encrypted later. */
         static Fingerprint ofHeader(RecordBatch batch) {
+            return withContent(batch, batch.uncompressedSize());
+        }
+
+        private static Fingerprint withContent(RecordBatch batch, long content) {
             return new Fingerprint(
                     batch.producerId(),
                     batch.producerId() != 0 ? batch.baseSequence() : batch.appendTimeMillis(),
                     batch.count(),
-                    batch.uncompressedSize());
+                    content);
         }
     }
 
@@ -137,10 +146,7 @@ final class BatchMatcher {
     /** Sets the offsets of the added batches. */
     void match(LogRepair log, SegmentCopies copies) throws IOException {
         findStored(log, copies);
-        // A large batch's header bounds the gaps on both sides, even if the batch itself is lost.
-        List<Range> gaps = log.missing().stream()
-                .flatMap(gap -> gap.without(placedOffsets).stream())
-                .toList();
+        List<Range> gaps = findGaps(log);
         List<Journaled> pending = new ArrayList<>();
         long next = log.known().start();
         boolean hasMatch = false;
@@ -177,6 +183,16 @@ final class BatchMatcher {
                         .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
                         .toList(),
                 end);
+    }
+
+    /** Returns the offsets that unmatched batches may have, with adjacent ranges joined. */
+    private List<Range> findGaps(LogRepair log) {
+        List<Range> open = new ArrayList<>(log.missing());
+        open.addAll(ambiguous);
+        List<Range> taken = new ArrayList<>(log.known().without(open));
+        // A large batch's header bounds the gaps on both sides, even if the batch itself is lost.
+        taken.addAll(placedOffsets);
+        return log.known().without(taken);
     }
 
     /**
@@ -220,12 +236,11 @@ final class BatchMatcher {
                 batches.stream().mapToLong(batch -> batch.timeMillis).min().orElseThrow();
         log.forEachBatchSince(oldest - RETRY_MILLIS, copies, stored -> {
             Fingerprint fingerprint = Fingerprint.of(stored);
+            Fingerprint header = Fingerprint.ofHeader(stored);
             if (wanted.containsKey(fingerprint)) {
                 offsets.computeIfAbsent(fingerprint, first -> new TreeSet<>()).add(stored.baseOffset());
-            } else if (stored.isEncrypted() && plaintext.containsKey(Fingerprint.ofHeader(stored))) {
-                encryptedLater
-                        .computeIfAbsent(Fingerprint.ofHeader(stored), first -> new TreeSet<>())
-                        .add(stored.baseOffset());
+            } else if (stored.isEncrypted() && plaintext.containsKey(header)) {
+                encryptedLater.computeIfAbsent(header, first -> new TreeSet<>()).add(stored.baseOffset());
             } else if (stored.appendTimeMillis() >= oldest) {
                 unjournaled.put(stored.nextOffset(), stored.baseOffset());
             }
@@ -236,9 +251,10 @@ final class BatchMatcher {
             List<Journaled> candidates = plaintext.get(header).stream()
                     .filter(batch -> batch.offset < 0 || found.contains(batch.offset))
                     .toList();
-            // Their contents may differ, so if some are lost, it is unknown which.
             if (found.size() >= candidates.size()) {
                 assign(candidates, found);
+            } else {
+                found.forEach(offset -> ambiguous.add(new Range(offset, offset + header.count)));
             }
         });
     }
@@ -258,7 +274,7 @@ final class BatchMatcher {
      * Assigns the offsets in {@code range} to a prefix of {@code batches}, and returns whether it did. The range must
      * be one of the gaps, and the prefix must fill it exactly and include every applied batch.
      */
-    private static boolean fill(List<Journaled> batches, Range range, List<Range> gaps) {
+    private boolean fill(List<Journaled> batches, Range range, List<Range> gaps) {
         int used = 0;
         long count = 0;
         while (used < batches.size() && (count < range.count() || batches.get(used).isApplied)) {
@@ -276,7 +292,7 @@ final class BatchMatcher {
      *
      * @param isJournalStart whether no batch precedes them in the journal, which may then begin inside the gap
      */
-    private static void fillBefore(List<Journaled> batches, long end, List<Range> gaps, boolean isJournalStart) {
+    private void fillBefore(List<Journaled> batches, long end, List<Range> gaps, boolean isJournalStart) {
         long start = end;
         for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused; first--) {
             start -= batches.get(first).fingerprint.count;
@@ -293,11 +309,11 @@ final class BatchMatcher {
         }
     }
 
-    private static void place(List<Journaled> batches, long firstOffset) {
+    private void place(List<Journaled> batches, long firstOffset) {
         long offset = firstOffset;
         for (Journaled batch : batches) {
             batch.offset = offset;
-            batch.isMissing = true;
+            batch.isMissing = ambiguous.stream().noneMatch(batch.offsets()::overlaps);
             offset += batch.fingerprint.count;
         }
     }

@@ -880,6 +880,23 @@ class OfflineRecoveryTest {
         assertThat(read("orders", 1)).containsExactly("plaintext", "encrypted");
     }
 
+    /** The clock stands still, so the three batches have equal headers. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    @Tag("slow")
+    void journalRestoresOneOfSeveralSimilarBatchesThatWereEncryptedSince(int damaged) throws IOException {
+        start();
+        restart();
+        publish("m0-text", "m1-text", "m2-text");
+        encryptAndCrashAfter();
+        long batchBytes = disk.content(SEGMENT).length / 3;
+        disk.flipBit(SEGMENT, 8 * (damaged * batchBytes + RecordBatch.HEADER_BYTES));
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text");
+    }
+
     /** Encrypts the first segment, publishes, and crashes. The journal keeps its plaintext files. */
     private void encryptAndCrashAfter(String... payloads) throws IOException {
         SimulatedDisk plain = disk.afterPowerCut(Survival.EVERYTHING, new Random(0));
