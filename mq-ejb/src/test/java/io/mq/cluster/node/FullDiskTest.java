@@ -13,15 +13,18 @@ import io.mq.core.file.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader with a full disk must give up leadership, or it would block publishing for nodes that have space. */
 @Tag("slow")
@@ -55,24 +58,16 @@ class FullDiskTest {
     @Test
     void nodeForwardsWritesWhileAFullDiskHasStoppedOneOfItsLogs() throws IOException {
         try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2", "n3")) {
-            RefusingDisk disk = new RefusingDisk();
-            cluster.start("n1", directory.resolve("n1"));
-            cluster.start("n2", directory.resolve("n2"));
-            cluster.start("n3", directory.resolve("n3"), disk);
-            Broker full = cluster.node("n3").broker();
+            Broker full = startWithRefusingFollower(
+                    cluster, path -> new DiskFullException(path, new IOException("No space left on device")));
             ClusterNode membership = cluster.node("n3").clusterNode();
-            BooleanSupplier servesAsFollower = () -> full.leaderships().stream().noneMatch(Leadership::isLeading)
-                    && full.router().route(Operation.MESSAGES) == Leadership.ALONE;
-            await().atMost(SOON).until(servesAsFollower::getAsBoolean);
             // The log reopens after a few seconds, which polling could miss.
             AtomicBoolean hasForwarded = new AtomicBoolean();
             full.leadership().onChange(() -> {
-                if (membership.problems().contains(FullDiskRecovery.PROBLEM)
-                        && full.router().route(Operation.MESSAGES).otherLeader().isPresent()) {
+                if (membership.problems().contains(FullDiskRecovery.PROBLEM) && forwardsWrites(full)) {
                     hasForwarded.set(true);
                 }
             });
-            disk.isRefusing = true;
 
             // Each shard has one partition, so one of the stopped logs is the catalog's.
             for (int partition = 0; partition < 2; partition++) {
@@ -80,24 +75,57 @@ class FullDiskTest {
                 cluster.publishTo(partition, "x".repeat(400_000));
 
                 await().atMost(SOON).untilTrue(hasForwarded);
-                await().atMost(SOON).until(servesAsFollower::getAsBoolean);
+                await().atMost(SOON).until(() -> servesAsFollower(full));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void nodeForwardsWritesAfterAnyOtherWriteErrorHasEndedOneOfItsLogs(int partition) throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2", "n3")) {
+            Broker failed = startWithRefusingFollower(cluster, path -> new IOException("Input/output error"));
+
+            cluster.publishTo(partition, "x".repeat(400_000));
+
+            await().atMost(SOON).during(Duration.ofSeconds(1)).until(() -> forwardsWrites(failed));
+        }
+    }
+
+    private Broker startWithRefusingFollower(LocalCluster cluster, Function<Path, IOException> error)
+            throws IOException {
+        RefusingDisk disk = new RefusingDisk();
+        cluster.start("n1", directory.resolve("n1"));
+        cluster.start("n2", directory.resolve("n2"));
+        cluster.start("n3", directory.resolve("n3"), disk);
+        Broker follower = cluster.node("n3").broker();
+        await().atMost(SOON).until(() -> servesAsFollower(follower));
+        disk.error = error;
+        return follower;
+    }
+
+    private static boolean servesAsFollower(Broker broker) {
+        return broker.leaderships().stream().noneMatch(Leadership::isLeading)
+                && broker.router().route(Operation.MESSAGES) == Leadership.ALONE;
+    }
+
+    private static boolean forwardsWrites(Broker broker) {
+        return broker.router().route(Operation.MESSAGES).otherLeader().isPresent();
     }
 
     /** Reports no free space, which keeps its node from leading, and can refuse one payload of each Raft log. */
     private static final class RefusingDisk extends LocalCluster.FullDisk {
 
         private final Set<Path> refusedLogs = ConcurrentHashMap.newKeySet();
-        volatile boolean isRefusing;
+        volatile Function<Path, IOException> error;
 
         @Override
         protected DiskFile opened(Path path, DiskFile file) {
             return new ForwardingFile(file) {
                 @Override
                 public int write(ByteBuffer source, long position) throws IOException {
-                    if (isRefusing && path.toString().contains("payloads") && refusedLogs.add(path.getParent())) {
-                        throw new DiskFullException(path, new IOException("No space left on device"));
+                    if (error != null && path.toString().contains("payloads") && refusedLogs.add(path.getParent())) {
+                        throw error.apply(path);
                     }
                     return super.write(source, position);
                 }

@@ -219,18 +219,14 @@ final class LocalCluster implements Closeable {
 
     /** Publishes a message at the leader, and retries until that succeeds. */
     void publish(String payload) {
-        await().atMost(SOON).ignoreExceptions().until(() -> {
-            publish(leader().broker, payload);
-            return true;
-        });
+        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> publish(leader().broker, payload));
     }
 
     /** Publishes to a partition of a topic with two partitions. */
     void publishTo(int partition, String payload) {
-        await().atMost(SOON).ignoreExceptions().until(() -> {
-            publish(leader().broker, 2, OptionalInt.of(partition), payload);
-            return true;
-        });
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> publish(leader().broker, 2, OptionalInt.of(partition), payload));
     }
 
     static void publish(Broker broker, String payload) {

@@ -31,10 +31,6 @@ final class FullDiskRecovery {
         this.nanoClock = nanoClock;
     }
 
-    boolean isWaitingForSpace() {
-        return closedNanos.isPresent();
-    }
-
     /** Runs one step, and returns whether the log still waits for space. */
     boolean step() throws IOException {
         ShardReplica replica = components.replica();

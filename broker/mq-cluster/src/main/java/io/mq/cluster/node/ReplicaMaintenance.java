@@ -93,6 +93,7 @@ final class ReplicaMaintenance {
     private Optional<String> whyUnfit = Optional.empty();
 
     private boolean isStalled;
+    private boolean isLogClosed;
 
     /** When this replica last had no need for a successor. */
     private long successorNanos;
@@ -167,8 +168,9 @@ final class ReplicaMaintenance {
             reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
-            return closed(LOG_HAS_ENDED, Optional.empty());
+            return closed(LOG_HAS_ENDED, reportedLeader(members, others));
         }
+        isLogClosed = false;
         ShardStatus status = components.replica().status();
         if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
             askToJoin(self, members);
@@ -197,7 +199,7 @@ final class ReplicaMaintenance {
     }
 
     boolean isLagging() {
-        return isStalled || fullDisk.isWaitingForSpace() || lag.whyLagging().isPresent();
+        return isStalled || isLogClosed || lag.whyLagging().isPresent();
     }
 
     boolean isLeading() {
@@ -225,6 +227,7 @@ final class ReplicaMaintenance {
 
     /** @param leader the node to which calls are forwarded meanwhile */
     private Optional<ShardStatus> closed(String why, Optional<NodeInfo> leader) {
+        isLogClosed = true;
         availability = Availability.REPLICA_DOWN;
         problem = why;
         whyUnfit = Optional.of(why);
