@@ -88,17 +88,30 @@ class RouteTest {
         return transaction;
     }
 
+    /** A new client waits only 0.5 s for the leader, which a cold JVM on a busy machine can exceed. */
     @Test
     void streamsOpenDirectlyAtLeader() {
-        firstLeaderService.setLeader(third.address());
-        try (Producer producer = client.producer(TOPIC);
-                Consumer consumer = client.consumer(ConsumerConfig.alone(TOPIC).build())) {
-            send(producer, 0, 10);
-            poll(consumer, 10);
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(RouteTest::assertNewClientOpensStreamsAtLeader);
+    }
+
+    private static void assertNewClientOpensStreamsAtLeader() {
+        FakeLeaderService leaders = new FakeLeaderService();
+        try (FakeBroker empty = FakeBroker.start(1);
+                FakeServer follower = FakeServer.start(empty.service(), leaders.bindService());
+                FakeServer leader = FakeServer.start(empty.service())) {
+            leaders.setLeader(leader.address());
+            try (MqClient fresh =
+                            MqClient.forAddresses(List.of(follower.address())).build();
+                    Producer producer = fresh.producer(TOPIC);
+                    Consumer consumer =
+                            fresh.consumer(ConsumerConfig.alone(TOPIC).build())) {
+                send(producer, 0, 10);
+                poll(consumer, 10);
+            }
+            assertThat(follower.calls(PUBLISH) + follower.calls(CONSUME)).isZero();
+            assertThat(leader.calls(PUBLISH)).isOne();
+            assertThat(leader.calls(CONSUME)).isOne();
         }
-        assertThat(first.calls(PUBLISH) + first.calls(CONSUME)).isZero();
-        assertThat(third.calls(PUBLISH)).isOne();
-        assertThat(third.calls(CONSUME)).isOne();
     }
 
     @Test

@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class AddressOrder {
 
     private final AtomicInteger skipped = new AtomicInteger();
-    private volatile int count;
+    private volatile int count = 1;
 
-    /** Returns whether the client has been given several servers. */
-    boolean hasAlternatives() {
-        return count > 1;
+    /** Returns the number of servers, or 1 if their addresses are not known. */
+    int count() {
+        return count;
     }
 
     /** Moves the first server to the end of the order. */

@@ -12,8 +12,6 @@ import io.mq.shaded.io.grpc.Status;
 import io.mq.shaded.io.grpc.Status.Code;
 import io.mq.shaded.proto.AdminServiceGrpc;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -37,13 +35,11 @@ public final class LeaderWatch {
     private static final Set<Code> NON_RETRYABLE_CODES =
             Set.of(Code.UNIMPLEMENTED, Code.PERMISSION_DENIED, Code.UNAUTHENTICATED);
 
-    /**
-     * How long a server may take to name all leaders. This is longer than an election. The time doubles with each move,
-     * because a shard may really have no leader, and a move restarts streams.
-     */
+    /** Longer than an election. */
     private static final Duration LEADERS_WAIT_FIRST = Duration.ofSeconds(3);
 
-    private static final Duration LEADERS_WAIT_MAX = Duration.ofSeconds(48);
+    /** Limits the wait to 48 s. */
+    private static final int DOUBLINGS_MAX = 4;
 
     private final ManagedChannel bootstrap;
     private final CallOptions options;
@@ -56,7 +52,10 @@ public final class LeaderWatch {
     private Watching current;
 
     private ClientLoop.Timer timer = () -> {};
-    private Duration leadersWait = LEADERS_WAIT_FIRST;
+
+    /** The number of servers in a row that have not named all leaders in time. */
+    private int timeouts;
+
     private boolean hasStarted;
 
     /**
@@ -101,6 +100,14 @@ public final class LeaderWatch {
         }
     }
 
+    /**
+     * Returns how long a server may take to name all leaders. The time doubles whenever every server has failed to,
+     * because a shard then really has no leader, and each move restarts streams.
+     */
+    static Duration leadersWait(int timeouts, int servers) {
+        return LEADERS_WAIT_FIRST.multipliedBy(1L << Math.min(timeouts / servers, DOUBLINGS_MAX));
+    }
+
     private void call() {
         if (!isClosed) {
             current = new Watching();
@@ -138,13 +145,13 @@ public final class LeaderWatch {
 
         private void awaitLeaders() {
             if (leadersTimer == null) {
-                leadersTimer = loop.after(leadersWait, this::onLeadersTimeout);
+                leadersTimer = loop.after(leadersWait(timeouts, order.count()), this::onLeadersTimeout);
             }
         }
 
         private void onLeadersTimeout() {
-            if (this == current && !isClosed && order.hasAlternatives()) {
-                leadersWait = Collections.min(List.of(leadersWait.multipliedBy(2), LEADERS_WAIT_MAX));
+            if (this == current && !isClosed && order.count() > 1) {
+                timeouts++;
                 moveToNextServer();
             }
         }
@@ -157,7 +164,7 @@ public final class LeaderWatch {
             } else if (leadersTimer != null) {
                 leadersTimer.cancel();
                 leadersTimer = null;
-                leadersWait = LEADERS_WAIT_FIRST;
+                timeouts = 0;
             }
         }
 
