@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Writes large amounts with direct I/O, which spares the kernel the work of filling the page cache and writing it back.
@@ -23,13 +24,23 @@ public final class DirectWriter {
     /** Each direct write waits for the device, so smaller ones lower the throughput. */
     private static final int BUFFER_BYTES = 1 << 20;
 
+    private final IntFunction<ByteBuffer> allocator;
+
     /** Null until the first direct write. */
     private ByteBuffer buffer;
+
+    public DirectWriter() {
+        this(ByteBuffer::allocateDirect);
+    }
+
+    DirectWriter(IntFunction<ByteBuffer> allocator) {
+        this.allocator = allocator;
+    }
 
     /**
      * Writes the sources one after the other.
      *
-     * @return false if the file does not allow direct I/O; nothing has then been written
+     * @return false if the file does not allow direct I/O or direct memory is exhausted; nothing has then been written
      */
     public boolean tryWrite(DiskFile file, List<ByteBuffer> sources, long position) throws IOException {
         Optional<DiskFile> opened = file.openDirect();
@@ -37,9 +48,8 @@ public final class DirectWriter {
             return false;
         }
         try (DiskFile direct = opened.get()) {
-            if (buffer == null) {
-                buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + DiskFile.PAGE_BYTES - 1)
-                        .alignedSlice(DiskFile.PAGE_BYTES);
+            if (buffer == null && !tryAllocate()) {
+                return false;
             }
             long at = position;
             // The first piece ends at a block boundary, so that all later pieces start at one.
@@ -57,6 +67,16 @@ public final class DirectWriter {
             drain(file, direct, at);
         }
         return true;
+    }
+
+    /** An error in a write would stop the log, although the page cache can still take the data. */
+    private boolean tryAllocate() {
+        try {
+            buffer = allocator.apply(BUFFER_BYTES + DiskFile.PAGE_BYTES - 1).alignedSlice(DiskFile.PAGE_BYTES);
+            return true;
+        } catch (OutOfMemoryError e) {
+            return false;
+        }
     }
 
     private int drain(DiskFile cached, DiskFile direct, long position) throws IOException {

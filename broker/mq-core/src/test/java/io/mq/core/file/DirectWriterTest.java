@@ -94,6 +94,19 @@ class DirectWriterTest {
         }
     }
 
+    @Test
+    void nothingIsWrittenWithoutDirectMemory() throws IOException {
+        assumeDirectIo();
+        DirectWriter starved = new DirectWriter(bytes -> {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+        });
+        try (DiskFile file = disk.create(directory.resolve("file"))) {
+            assertThat(starved.tryWrite(file, List.of(ByteBuffer.allocate(DiskFile.PAGE_BYTES)), 0))
+                    .isFalse();
+            assertThat(file.size()).isZero();
+        }
+    }
+
     private void assumeDirectIo() throws IOException {
         assumeTrue(Files.getFileStore(directory).type().matches("ext4|xfs"));
     }
