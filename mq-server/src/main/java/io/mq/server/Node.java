@@ -1,6 +1,7 @@
 package io.mq.server;
 
 import fish.payara.micro.BootstrapException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 
 /** Runs a node from boot to shutdown. */
 final class Node {
@@ -61,7 +63,11 @@ final class Node {
 
     private ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)
             throws IOException, StartupFailedException, InterruptedException {
-        try {
+        // The warm-up takes two ephemeral ports before the node's listeners open.
+        Closeable ports = PortReservation.ofAll(Stream.of(settings.get("ports").split(","))
+                .map(Integer::valueOf)
+                .toList());
+        try (ports) {
             BootCompilation.limit(directory);
             if (Boolean.parseBoolean(settings.get("warms-up"))) {
                 BootCompilation.requestWarmUp(directory, domain);

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Holds the HTTP port while Payara boots, which takes seconds. Otherwise the kernel could assign it to another socket
+ * Holds a port while Payara boots, which takes seconds. Otherwise the kernel could assign it to another socket
  * as an ephemeral port. The reserving socket does not listen, so on Linux the listener can bind beside it.
  */
 final class PortReservation implements Closeable {
@@ -23,6 +25,23 @@ final class PortReservation implements Closeable {
             // This operating system allows one socket per address, so the reservation would lock out the listener.
             socket.close();
         }
+    }
+
+    /** Reserves ports on all interfaces, because a listener may have several addresses. */
+    static Closeable ofAll(List<Integer> ports) {
+        List<PortReservation> held = new ArrayList<>();
+        for (int port : ports) {
+            try {
+                held.add(new PortReservation(new HttpAddress("", port)));
+            } catch (IOException e) {
+                // Another process may use the port on another interface. The listener reports a real conflict.
+            }
+        }
+        return () -> {
+            for (PortReservation reservation : held) {
+                reservation.close();
+            }
+        };
     }
 
     HttpAddress address() {

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Detects startup problems, such as a port in use, before the application server boots. The node would find the same
@@ -40,8 +42,8 @@ public final class Preflight {
      *
      * @param progress receives lines that say what a check is waiting for
      * @return the resolved values of {@code mq.data-dir}, {@code mq.http-addr} and {@code mq.shutdown-timeout},
-     *     {@code uses-s3}, {@code uses-kafka}, {@code warms-up}, and a {@code warning} to print; empty if a check
-     *     failed, in which case {@link StartupReport} has the cause
+     *     {@code uses-s3}, {@code uses-kafka}, {@code warms-up}, the other listeners' {@code ports}, and a
+     *     {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
     public static Map<String, String> report(Consumer<String> progress) {
         try {
@@ -71,6 +73,8 @@ public final class Preflight {
                 Boolean.toString(S3Config.isSelected(configuration)),
                 "uses-kafka",
                 Boolean.toString(kafka.isPresent()),
+                "ports",
+                listenerPorts(configuration),
                 "warms-up",
                 configuration.get(NodeSettings.WARM_UP).toString(),
                 NodeSettings.SHUTDOWN_TIMEOUT.key(),
@@ -83,6 +87,21 @@ public final class Preflight {
                 configuration.get(NodeSettings.HTTP_ADDR).toString());
     }
 
+    /** Returns the ports for gRPC, Kafka clients and other nodes, separated by commas. */
+    static String listenerPorts(Configuration configuration) {
+        IntStream.Builder ports =
+                IntStream.builder().add(configuration.get(NodeSettings.ADDR).port());
+        configuration.get(KafkaSettings.ADDR).ifPresent(address -> ports.add(address.port()));
+        configuration
+                .get(ClusterSettings.ADDR)
+                .ifPresent(address -> clusterPorts(address).forEach(ports));
+        return ports.build().mapToObj(Integer::toString).collect(Collectors.joining(","));
+    }
+
+    private static IntStream clusterPorts(HostAndPort address) {
+        return IntStream.range(address.port(), address.port() + CLUSTER_PORTS);
+    }
+
     private static void waitForOwnNames(Configuration configuration, Consumer<String> progress) {
         OwnNames names = new OwnNames(OwnNames::whyNotLocal, System::nanoTime, LockSupport::parkNanos, progress);
         names.waitFor(configuration.get(NodeSettings.ADDR).host(), "--addr");
@@ -93,9 +112,9 @@ public final class Preflight {
 
     /** Checks that both ports for traffic between nodes are free: the configured port and the next higher port. */
     static void requireClusterPortsFree(HostAndPort address) {
-        for (int port = address.port(); port < address.port() + CLUSTER_PORTS; port++) {
-            requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr");
-        }
+        clusterPorts(address)
+                .forEach(port ->
+                        requireFree(new HostAndPort(address.host(), port), false, "other nodes", "--cluster-addr"));
     }
 
     private static void requireCertificates(Configuration configuration) {

@@ -1,16 +1,32 @@
 package io.mq.core.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.config.ClusterSettings;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PreflightTest {
 
     private static final String HOST = "127.0.0.1";
+
+    @Test
+    void reportsThePortsOfAllListenersForTheLauncherToReserve() {
+        Map<String, String> settings =
+                Map.of(KafkaSettings.ADDR.key(), HOST + ":9092", ClusterSettings.ADDR.key(), HOST + ":7800");
+        Configuration configuration =
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+
+        assertThat(Preflight.listenerPorts(configuration)).isEqualTo("50051,9092,7800,7801");
+    }
 
     @Test
     void requiresExactlyTwoFreeClusterPorts() {
