@@ -593,7 +593,8 @@ class AccessTest {
         admin(server.channel(), "admin").ping(ping);
 
         first.shutdownNow();
-        await().ignoreExceptions()
+        await().ignoreExceptionsMatching(
+                        failure -> Status.fromThrowable(failure).getCode() == Code.RESOURCE_EXHAUSTED)
                 .until(() -> admin(server.channel(), "stranger").ping(ping).hasTime());
     }
 

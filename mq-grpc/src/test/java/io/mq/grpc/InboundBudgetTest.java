@@ -3,8 +3,11 @@ package io.mq.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +78,9 @@ class InboundBudgetTest {
             }
         }
         String large = "x".repeat(500_000);
-        await().ignoreExceptions().until(() -> server.publish("t", large).getOffset() >= 0);
+        await().ignoreExceptionsMatching(failure -> Set.of(Code.RESOURCE_EXHAUSTED, Code.UNAVAILABLE)
+                        .contains(Status.fromThrowable(failure).getCode()))
+                .until(() -> server.publish("t", large).getOffset() >= 0);
         for (int i = 0; i < 20; i++) {
             assertThat(server.publish("t", large).getMessageId()).isNotEmpty();
         }

@@ -1,9 +1,13 @@
 package io.mq.kafka;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -44,8 +48,13 @@ class LeftOutFeaturesTest {
         try {
             consumer.subscribe(List.of(RequestSamples.TOPIC));
 
-            assertThatThrownBy(() -> consumer.poll(TestKafka.TIMEOUT))
-                    .hasStackTraceContaining("does not support")
+            // The client's network thread gets the error at once, but does not wake a poll that waits for records.
+            Throwable failure = await().pollInSameThread()
+                    .until(() -> catchThrowable(() -> consumer.poll(Duration.ofMillis(50))), Objects::nonNull);
+
+            assertThat(failure)
+                    .isInstanceOf(UnsupportedVersionException.class)
+                    .hasMessageContaining("does not support the share group protocol")
                     .hasStackTraceContaining("SHARE_GROUP_HEARTBEAT");
         } finally {
             consumer.close(Duration.ZERO);

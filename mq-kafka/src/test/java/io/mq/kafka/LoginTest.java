@@ -18,8 +18,8 @@ import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Audit;
-import io.mq.core.session.ExternalUsers;
-import io.mq.core.session.Identity;
+import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.session.auth.Identity;
 import io.mq.kafka.StubRequests.Pending;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -244,7 +244,7 @@ class LoginTest {
         assertThatThrownBy(() -> plain(connect(), "frugal", PASSWORD)).isInstanceOf(UncheckedIOException.class);
 
         first.close();
-        await().ignoreExceptions()
+        await().ignoreExceptionsMatching(RawClient.DISCONNECTED)
                 .until(() -> plain(connect(), "frugal", PASSWORD).errorCode() == 0);
     }
 }

@@ -1,6 +1,9 @@
 package io.mq.kafka;
 
+import static io.mq.core.error.ExpectedErrors.type;
+
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -8,6 +11,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -16,6 +20,9 @@ import org.apache.kafka.common.requests.RequestUtils;
 
 /** A blocking connection that sends exactly the requests or bytes that a test gives it. */
 public final class RawClient implements AutoCloseable {
+
+    /** How a call fails if the node has closed the connection or its listener. */
+    public static final Predicate<Throwable> DISCONNECTED = type(EOFException.class, SocketException.class);
 
     private final Socket socket;
     private final Deque<RequestHeader> unanswered = new ArrayDeque<>();

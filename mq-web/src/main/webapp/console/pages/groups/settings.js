@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import { api, path, withQuery } from '../../api/client.js';
 import { go, link } from '../../frame/router.js';
 import { Confirmation, FormDialog, Opener } from '../../ui/dialog.js';
@@ -30,9 +31,29 @@ const OF_A_QUEUE = [
   { name: 'backoffMax', label: 'Longest backoff', hint: 'Where the doubling ends.' },
   { name: 'brakePercent', label: 'Brake', hint: 'A partition pauses when more percent than this die.' },
   { name: 'prefetch', label: 'Prefetch', hint: 'Unsettled messages of each subscriber.' },
-  { name: 'rateLimit', label: 'Rate limit', hint: 'Deliveries per second over all workers; 0 for no limit.' },
-  { name: 'concurrencyLimit', label: 'Concurrency limit', hint: 'Messages that all workers hold; 0 for no limit.' },
 ];
+
+/**
+ * Describes the settings that have no entry above, with the hints and choices of the OpenAPI document.
+ *
+ * @param {Record<string, unknown>} values
+ */
+function useOtherSettings(values) {
+  const names = Object.keys(values).filter(name => ![KIND, ...OF_A_QUEUE].some(setting => setting.name === name));
+  const [data, setData] = useState();
+  // The document is large, so it is not polled. If the request fails, the fields only lack their hints.
+  useEffect(() => {
+    if (names.length > 0) {
+      api.get('../../openapi').then(setData, () => {});
+    }
+  }, [names.length]);
+  return names.map(name => {
+    const schema = data?.components?.schemas?.GroupConfig?.properties[name];
+    const label = name[0].toUpperCase() + name.slice(1).replace(/[A-Z]/g, ' $&').toLowerCase();
+    const hint = schema?.description && `${schema.description}.`;
+    return { name, label, hint, options: schema?.enum?.map(choice => [choice]) };
+  });
+}
 
 export const maySet = may => may('group', 'consume') || may('group', 'seek');
 
@@ -55,8 +76,13 @@ export function CreateGroup() {
     <//>`;
 }
 
+function AllSettings({ listed, values, save }) {
+  const settings = [...listed, ...useOtherSettings(values)];
+  return html`<${SettingsCard} settings=${settings} values=${values} save=${save} />`;
+}
+
 export const Settings = ({ name, group, may }) => html`
-  <${SettingsCard} settings=${group.ackMode === 'QUEUE' ? OF_A_QUEUE : [FILTER, KIND]} values=${group.settings}
+  <${AllSettings} listed=${group.ackMode === 'QUEUE' ? OF_A_QUEUE : [FILTER, KIND]} values=${group.settings}
       save=${maySet(may) && (changes => api.patch(path`groups/${name}`, changes))} />
   <${Card}>
     <div class="bar">

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
-import io.mq.core.access.Passwords;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
+import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
@@ -68,7 +68,7 @@ class AccessTest {
     }
 
     private static void put(String name, String... roles) {
-        String hash = Passwords.hash("right".toCharArray());
+        String hash = TestPasswords.hash("right");
         User user = new User(name, Optional.of(hash), Set.of(roles), "");
         server.broker().accessEntries().put(user.toEntry(), Expected.ANYTHING).join();
     }

@@ -12,11 +12,11 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.Configuration;
 import io.mq.core.session.Audit;
-import io.mq.core.session.ExternalUsers;
 import io.mq.core.session.Session;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
+import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
@@ -72,7 +72,10 @@ public final class WebFixture implements AutoCloseable {
 
     private static final String WORKERS = "http-worker";
 
-    final PrometheusRegistry metrics = new PrometheusRegistry();
+    /** The parts of a node that the container injects into the REST API. */
+    public record Node(Configuration configuration, Broker broker, Sessions sessions, PrometheusRegistry metrics) {}
+
+    final PrometheusRegistry metrics;
 
     /** Called on a worker thread with the request path, before each response is written. */
     volatile Consumer<String> beforeResponse = path -> {};
@@ -104,6 +107,10 @@ public final class WebFixture implements AutoCloseable {
     }
 
     WebFixture(Path directory, Leadership leadership, Map<String, String> more, long heapBytes) throws IOException {
+        this(open(directory, leadership, more, heapBytes));
+    }
+
+    private static Node open(Path directory, Leadership leadership, Map<String, String> more, long heapBytes) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "mq.data-dir", directory.toString(),
                 "mq.journal.file-bytes", "4MiB",
@@ -113,9 +120,8 @@ public final class WebFixture implements AutoCloseable {
         settings.putAll(more);
         Configuration configuration =
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
-        tls = NodeTls.from(configuration, Optional.empty());
         BrokerPlatform real = BrokerPlatform.real(BrokerListener.NONE);
-        broker = Broker.open(
+        Broker broker = Broker.open(
                 BrokerConfig.from(configuration, heapBytes),
                 new BrokerPlatform(
                         real.disk(),
@@ -133,6 +139,14 @@ public final class WebFixture implements AutoCloseable {
                 ExternalUsers.NONE,
                 Audit.NONE,
                 SessionPlatform.real());
+        return new Node(configuration, broker, sessions, new PrometheusRegistry());
+    }
+
+    public WebFixture(Node node) throws IOException {
+        Configuration configuration = node.configuration();
+        tls = NodeTls.from(configuration, Optional.empty());
+        broker = node.broker();
+        metrics = node.metrics();
         AbstractBinder beans = new AbstractBinder() {
             @Override
             protected void configure() {
@@ -147,7 +161,7 @@ public final class WebFixture implements AutoCloseable {
                 bindFactory(SessionOfRequest.class).to(Session.class).in(RequestScoped.class);
             }
         };
-        HttpAuthenticator authenticator = new HttpAuthenticator(sessions);
+        HttpAuthenticator authenticator = new HttpAuthenticator(node.sessions());
         WebappContext context = new WebappContext("mq");
         filter(context, new DeferredCompletion());
         filter(context, new FrontFilter(authenticator));
@@ -300,11 +314,16 @@ public final class WebFixture implements AutoCloseable {
         return new InetSocketAddress("127.0.0.1", listener.getPort());
     }
 
-    @Override
-    public void close() throws IOException {
+    /** Stops the HTTP server, and leaves the broker open. */
+    public void stopServing() {
         exchanges.close();
         server.shutdownNow();
         workers.shutdown();
+    }
+
+    @Override
+    public void close() throws IOException {
+        stopServing();
         broker.close();
         assertThat(foreignThreads).isEmpty();
     }

@@ -14,7 +14,33 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.config.ConfigFile;
+import io.mq.core.queue.context.DamageReport;
+import io.mq.core.queue.context.DamagedRecords;
+import io.mq.core.queue.context.DeadLetter;
+import io.mq.core.queue.context.Intake;
+import io.mq.core.queue.context.PartitionStalls;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.context.StoredRecords;
+import io.mq.core.queue.context.Subject;
+import io.mq.core.queue.lease.Dispatcher;
+import io.mq.core.queue.lease.KeyOwners;
+import io.mq.core.queue.lease.Member;
+import io.mq.core.queue.lease.Poll;
+import io.mq.core.queue.priority.PrioritySearch;
+import io.mq.core.queue.priority.PrioritySearches;
+import io.mq.core.queue.settle.Copier;
+import io.mq.core.queue.settle.Settler;
+import io.mq.core.session.auth.AuthorizationHeader;
+import io.mq.core.session.auth.PasswordChecks;
+import io.mq.core.session.auth.VerifiedHeaderCache;
+import io.mq.core.session.quota.Accounts;
 import io.mq.core.state.part.StateMachineOnly;
+import io.mq.core.storage.cache.CacheEntry;
+import io.mq.core.storage.cache.LogTail;
+import io.mq.core.storage.cache.TailCache;
+import io.mq.core.storage.segment.BatchScanner;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.SegmentIndexes;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -166,6 +192,40 @@ class ArchitectureTest {
             slices().matching("io.mq.core.(**)").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule queueInternalsStayInside = usedOnlyWithin(
+            "queue",
+            Copier.class,
+            DamageReport.class,
+            DamagedRecords.class,
+            DeadLetter.class,
+            Dispatcher.class,
+            Intake.class,
+            KeyOwners.class,
+            Member.class,
+            PartitionStalls.class,
+            Poll.class,
+            PrioritySearch.class,
+            PrioritySearches.class,
+            QueueContext.class,
+            Settler.class,
+            StoredRecords.class,
+            Subject.class);
+
+    @ArchTest
+    static final ArchRule storageInternalsStayInside = usedOnlyWithin(
+            "storage",
+            BatchScanner.class,
+            CacheEntry.class,
+            LogSegment.class,
+            LogTail.class,
+            SegmentIndexes.class,
+            TailCache.class);
+
+    @ArchTest
+    static final ArchRule sessionInternalsStayInside = usedOnlyWithin(
+            "session", Accounts.class, AuthorizationHeader.class, PasswordChecks.class, VerifiedHeaderCache.class);
+
+    @ArchTest
     static final ArchRule coreIsPlainJava = noClasses()
             .should()
             .dependOnClassesThat()
@@ -247,6 +307,16 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(allowed);
+    }
+
+    /** Confines types that are public only so that the sub-packages of one package can share them. */
+    private static ArchRule usedOnlyWithin(String parent, Class<?>... internals) {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage(pattern(parent))
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(internals);
     }
 
     private static String pattern(String packageName) {

@@ -11,7 +11,7 @@ import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.storage.cache.SegmentNotCachedException;
 
 /** Keeps the reading of stored records in the package {@code read}. */
 final class ReadRules {
@@ -19,7 +19,7 @@ final class ReadRules {
     /** {@code LogEncryption} is exempt, because it decrypts batches to rewrite or verify segments. */
     static final ArchRule RECORDS_ARE_READ_THROUGH_LOG_READER = noClasses()
             .that()
-            .resideOutsideOfPackages("..core.read", "..core.storage")
+            .resideOutsideOfPackages("..core.read", "..core.storage..")
             .and()
             .doNotHaveSimpleName("LogEncryption")
             .should()

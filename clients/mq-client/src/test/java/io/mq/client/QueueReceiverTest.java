@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status.Code;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -157,7 +158,8 @@ class QueueReceiverTest extends WithRealBroker {
                 MqClient other =
                         relay.builder().deadline(Duration.ofMillis(500)).build()) {
             QueueReceiver receiver = await().atMost(HOUR)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(failure -> failure instanceof MqException error
+                            && (error.isRetryable() || error.code() == Code.DEADLINE_EXCEEDED))
                     .until(() -> other.receiver(receiving().build()), Objects::nonNull);
             LeasedMessage message = next(receiver);
             relay.cut();

@@ -1,7 +1,7 @@
 package io.mq.ejb.monitoring;
 
 import io.mq.core.message.DeliveryLimits;
-import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.admin.QueueStatistics;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;

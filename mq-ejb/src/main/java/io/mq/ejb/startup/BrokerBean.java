@@ -9,8 +9,6 @@ import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.BrokerStatus;
-import io.mq.core.broker.Exposure;
-import io.mq.core.broker.SignInGuard;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;
@@ -24,16 +22,10 @@ import io.mq.core.error.LivenessReport;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
-import io.mq.core.file.DiskProbe;
 import io.mq.core.file.NioDisk;
-import io.mq.core.session.Audit;
-import io.mq.core.session.ExternalUsers;
-import io.mq.core.session.SessionConfig;
-import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
-import io.mq.core.tls.CertificateWatch;
+import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.tls.NodeTls;
-import io.mq.ejb.audit.AuditFile;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import io.mq.ejb.jwt.JwtUsers;
 import io.mq.ejb.monitoring.BrokerMetrics;
@@ -54,15 +46,11 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.security.enterprise.identitystore.IdentityStore;
 import jakarta.security.enterprise.identitystore.IdentityStoreHandler;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.eclipse.microprofile.config.Config;
@@ -87,15 +75,8 @@ public class BrokerBean {
 
     private Configuration configuration;
     private NodeTls tls;
-    private CertificateWatch certificates;
-    private BrokerMetrics metrics;
-    private Broker broker;
-    private DiskProbe diskProbe;
-    private Sessions sessions;
+    private BrokerServices services;
     private Optional<JwtUsers> singleSignOn = Optional.empty();
-
-    /** Null if auditing is disabled. */
-    private AuditFile audit;
 
     /** Null unless this node is part of a cluster. */
     private ClusterNode node;
@@ -118,30 +99,18 @@ public class BrokerBean {
             tls = NodeTls.from(configuration, cluster.flatMap(ClusterConfig::certificates));
             LOG.log(Level.INFO, tls.description());
             requireNodeCertificates(cluster);
-            certificates = CertificateWatch.start(tls);
             singleSignOn = JwtUsers.from(configuration, containerUsers());
-            metrics = new BrokerMetrics();
-            broker = open(config, cluster);
-            diskProbe = broker.status().startDiskProbe(configuration.get(StorageSettings.SLOW_FSYNC));
-            broker.status().addProblemSource(tls::problems);
-            Exposure.warning(configuration).ifPresent(this::warn);
-            if (!StartupReport.hasLauncher()) {
-                StockServer.warning(configuration).ifPresent(this::warn);
-            }
-            metrics.addStatusOf(broker);
-            singleSignOn.ifPresent(users -> broker.status().addProblemSource(users::problems));
-            sessions = new Sessions(
-                    broker,
-                    SessionConfig.from(configuration),
-                    tls.peers()::isNode,
+            services = BrokerServices.start(
+                    configuration,
+                    tls,
                     singleSignOn.<ExternalUsers>map(users -> users).orElseGet(this::containerUsers),
-                    audit(),
-                    SessionPlatform.real());
-            FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
-            metrics.addSignInsOf(sessions);
-            metrics.addCertificatesOf(tls);
+                    metrics -> open(config, cluster, metrics));
+            if (!StartupReport.hasLauncher()) {
+                StockServer.warning(configuration).ifPresent(services::warn);
+            }
+            singleSignOn.ifPresent(users -> broker().status().addProblemSource(users::problems));
             if (configuration.get(NodeSettings.EXIT_ON_FAILURE)) {
-                LivenessReport.exitUnless(broker.status()::isLive);
+                LivenessReport.exitUnless(broker().status()::isLive);
             }
         } catch (RuntimeException | Error e) {
             if (e instanceof StartupException failure) {
@@ -151,7 +120,7 @@ public class BrokerBean {
             stop();
             throw e;
         }
-        report(broker.status());
+        report(broker().status());
         tls.forClients().ifPresent(serverCertificates -> StartupReport.started("tls", "true"));
         if (configuration.get(AccessSettings.SIGN_IN) == SignIn.REQUIRED) {
             StartupReport.started("sign-in", "true");
@@ -201,41 +170,17 @@ public class BrokerBean {
         }
     }
 
-    private Audit audit() {
-        long bytesMax = configuration.get(AccessSettings.AUDIT_BYTES);
-        if (bytesMax == 0 || configuration.get(AccessSettings.SIGN_IN) == SignIn.OFF) {
-            return Audit.NONE;
-        }
-        Path directory = broker.status().dataDirectory().resolve("audit");
-        try {
-            audit = AuditFile.open(directory, bytesMax);
-            return audit;
-        } catch (IOException e) {
-            throw new StartupException(
-                    StartupFailure.DATA_DIRECTORY_UNUSABLE,
-                    "cannot write the audit log in %s: %s; free disk space there, or set %s=0"
-                            .formatted(directory, e.getMessage(), AccessSettings.AUDIT_BYTES.key()),
-                    e);
-        }
-    }
-
-    private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster) {
+    private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster, BrokerMetrics metrics) {
         NioDisk disk = configuration.get(StorageSettings.DIRECT_IO)
                 ? NioDisk.withDirectIo(metrics::wroteWithDirectIo)
                 : new NioDisk();
         BrokerPlatform platform = BrokerPlatform.real(disk, metrics);
-        SignInGuard.check(platform.disk(), configuration);
         if (cluster.isEmpty()) {
             ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());
             return Broker.open(config, platform, DerbyCheckpointStore::open);
         }
         node = new ClusterNode(cluster.get(), JGroupsPeers::connect);
         return Broker.open(config, platform, DerbyCheckpointStore::open, node);
-    }
-
-    private void warn(String text) {
-        LOG.log(Level.WARNING, text);
-        broker.status().warn(text);
     }
 
     private static void report(BrokerStatus status) {
@@ -250,12 +195,12 @@ public class BrokerBean {
 
     @Produces
     public Broker broker() {
-        return broker;
+        return services.broker();
     }
 
     @Produces
     public Sessions sessions() {
-        return sessions;
+        return services.sessions();
     }
 
     @Produces
@@ -270,34 +215,20 @@ public class BrokerBean {
 
     @Produces
     public PrometheusRegistry metricsRegistry() {
-        return metrics.registry();
+        return services.metrics().registry();
     }
 
     @PreDestroy
     void stop() {
-        Stream.<AutoCloseable>of(diskProbe, broker, audit, node, certificates, singleSignOn.orElse(null))
-                .filter(Objects::nonNull)
-                .forEach(BrokerBean::close);
+        BrokerServices.closeAll(services, node, singleSignOn.orElse(null));
         if (StartupReport.hasLauncher()) {
             // The process is about to exit.
             return;
         }
-        close(DerbyCheckpointStore::stopEngine);
+        BrokerServices.closeAll(DerbyCheckpointStore::stopEngine);
         if (node != null) {
-            close(RatisGlobals::stopThreads);
+            BrokerServices.closeAll(RatisGlobals::stopThreads);
         }
         ThreadLocals.removeValuesOf(Broker.class.getClassLoader());
-    }
-
-    /**
-     * Closes one component and logs any failure, so that the others are still closed. Acknowledged data is safe even if
-     * closing fails.
-     */
-    private static void close(AutoCloseable part) {
-        try {
-            part.close();
-        } catch (Exception e) {
-            LOG.log(Level.ERROR, "The broker did not close properly; it will recover at the next start", e);
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.mq.ejb.startup;
 
 import io.mq.core.access.Subject;
-import io.mq.core.session.ExternalUsers;
-import io.mq.core.session.Identity;
+import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.session.auth.Identity;
 import jakarta.security.enterprise.credential.UsernamePasswordCredential;
 import jakarta.security.enterprise.identitystore.CredentialValidationResult;
 import jakarta.security.enterprise.identitystore.CredentialValidationResult.Status;

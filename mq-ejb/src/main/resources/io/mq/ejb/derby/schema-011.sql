@@ -1,4 +1,4 @@
--- Encoded by io.mq.core.message.GroupSettings.
+-- Encoded by io.mq.core.command.group.StoredGroupSettings.
 CREATE TABLE group_settings (
   group_name VARCHAR(249) NOT NULL PRIMARY KEY,
   settings   BLOB         NOT NULL

@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
+import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,7 +56,7 @@ class ClockSkewTest {
     /** Runs a call while the given node leads. */
     private <T> T atLeader(String nodeId, Supplier<CompletableFuture<T>> call) {
         return await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(slowNode().or(laggingRead()))
                 .until(
                         () -> {
                             broker(nodeId).cluster().transfer("0", nodeId).join();

@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,11 +11,12 @@ import io.mq.batch.Record;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.error.Reason;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.lease.WorkRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +45,7 @@ class ClusterCompactionTest {
             List<String> nodes = List.of("n1", "n2", "n3");
             nodes.forEach(id -> cluster.start(id, directory.resolve(id)));
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(
                             () -> cluster.leader()
                                     .broker()
@@ -70,7 +73,7 @@ class ClusterCompactionTest {
             cluster.set("mq.storage.compaction-bytes-per-second", "0");
             cluster.start("n3", directory.resolve("new-disk"));
             List<String> firstRead = await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(laggingRead())
                     .until(() -> keysAt(cluster.node("n3").broker()), keys -> true);
             assertThat(firstRead).containsExactly("kept");
         }
@@ -83,7 +86,7 @@ class ClusterCompactionTest {
             cluster.start("n1", directory);
             Broker broker = cluster.node("n1").broker();
             Topic topic = await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(
                             () -> broker.topics()
                                     .create("c", 1, TopicConfig.DEFAULTS)
@@ -93,7 +96,7 @@ class ClusterCompactionTest {
             assertThat(topic.shardOf(0)).isOne();
             WorkRequest worker = new WorkRequest("c", "g", "w", "test", Optional.empty());
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(
                             () -> broker.queues()
                                     .receive(worker, 1, Duration.ZERO)
@@ -103,7 +106,7 @@ class ClusterCompactionTest {
                     .hasMessageContaining("queue group 'g'");
 
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange(Reason.GROUP_HAS_MEMBERS))
                     .until(() -> broker.groups().delete("g").join(), deleted -> true);
             broker.topics().alter("c", 0, COMPACTED).join();
             publish(cluster, keyed("k"));
@@ -131,7 +134,7 @@ class ClusterCompactionTest {
     private static void publish(LocalCluster cluster, Record record) {
         PublishRequest request = new PublishRequest("c", OptionalInt.of(0), record, false, Optional.empty());
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(
                         () -> cluster.leader()
                                 .broker()
@@ -143,7 +146,7 @@ class ClusterCompactionTest {
 
     private static void awaitKeys(LocalCluster cluster, String nodeId, String... keys) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(laggingRead())
                 .until(() -> keysAt(cluster.node(nodeId).broker()), List.of(keys)::equals);
     }
 

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -112,7 +113,7 @@ class ClusterOperationsTest {
 
     private void awaitRoles(Role... roles) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .untilAsserted(() -> assertThat(cluster.describe().shards())
                         .flatExtracting(ClusterDescription.Shard::replicas)
                         .extracting(Replica::role)
@@ -365,7 +366,7 @@ class ClusterOperationsTest {
     void followerReportsClusterWideTrafficGroupMembersAndUnreachableNodes() throws IOException {
         String asked = follower();
         Sampler sampler = cluster.node(asked).broker().sampler();
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
             cluster.publish("m");
             Broker groupCoordinator = cluster.leader().broker();
             if (groupCoordinator.status().subscriptions() == 0) {

@@ -1,6 +1,9 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +14,7 @@ import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.checkpoint.DamagedOffsets;
+import io.mq.core.error.Reason;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.CleanupPolicy;
@@ -21,9 +25,11 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +60,7 @@ class DamagedMessagesTest {
             cluster.refuseRequests(NodeRequest.ReadSegment.class::isInstance);
             flipLastByteOf(segment);
 
-            await().atMost(SOON).ignoreExceptions().until(() -> !leader(cluster).equals(damaged));
+            await().atMost(SOON).until(() -> !leader(cluster).equals(damaged));
             cluster.publish("another one takes this");
             awaitProblem(cluster, damaged, "topic 'orders', partition 0, offsets 0 to 0: no sound copy");
 
@@ -83,7 +89,7 @@ class DamagedMessagesTest {
             // Both nodes now have the damage, so it must not keep either from leading.
             String former = leader(cluster);
             cluster.ask(former, new NodeRequest.SetDraining(true));
-            await().atMost(SOON).ignoreExceptions().until(() -> !leader(cluster).equals(former));
+            await().atMost(SOON).until(() -> !leader(cluster).equals(former));
         }
     }
 
@@ -144,7 +150,7 @@ class DamagedMessagesTest {
             await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
             TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(() -> cluster.leader()
                                     .broker()
                                     .topics()
@@ -181,7 +187,7 @@ class DamagedMessagesTest {
 
     private static void awaitOffsets(LocalCluster cluster, String nodeId, Long... offsets) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(laggingRead(Reason.CORRUPT_DATA))
                 .untilAsserted(() -> assertThat(cluster.node(nodeId)
                                 .broker()
                                 .reader()
@@ -193,12 +199,13 @@ class DamagedMessagesTest {
     }
 
     private static void awaitOffer(LocalCluster cluster, List<DamagedOffsets> ranges) {
-        NodeRequest open =
-                new NodeRequest.OpenSnapshot(cluster.describe().shards().get(0).name());
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
-            RaftSnapshotOffer offer = RaftSnapshotOffer.decode(cluster.ask("n1", open));
-            assertThat(offer.damaged().values()).containsExactly(ranges);
-        });
+        NodeRequest open = new NodeRequest.OpenSnapshot(cluster.shard(0).name());
+        await().atMost(SOON)
+                .ignoreExceptionsMatching(LocalCluster.FAILED_REQUEST)
+                .untilAsserted(() -> {
+                    RaftSnapshotOffer offer = RaftSnapshotOffer.decode(cluster.ask("n1", open));
+                    assertThat(offer.damaged().values()).containsExactly(ranges);
+                });
     }
 
     @Test
@@ -219,12 +226,12 @@ class DamagedMessagesTest {
             });
             cluster.publish("a".repeat(40_000));
             Path evicted = await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(type(NoSuchElementException.class, NoSuchFileException.class))
                     .until(() -> segment(directory.resolve("n2")), Files::exists);
             cluster.publish("b".repeat(40_000));
             TopicConfig tiered = TopicConfig.DEFAULTS.withLocalRetention(Duration.ofDays(1));
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange(Reason.DISK_FULL))
                     .untilAsserted(() -> cluster.leader()
                             .broker()
                             .topics()
@@ -239,7 +246,8 @@ class DamagedMessagesTest {
             cluster.start("n2", directory.resolve("n2"));
             Broker reading = cluster.node("n2").broker();
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(laggingRead(Reason.CORRUPT_DATA, Reason.STORE_UNAVAILABLE)
+                            .or(type(IOException.class)))
                     .untilAsserted(() -> assertThat(reading.reader()
                                     .fetch("orders", 0, 0, 1, 1, Duration.ZERO)
                                     .join()

@@ -39,12 +39,16 @@ class DivergedReplicaTest {
             cluster.set("mq.checkpoint.interval", "1s");
             NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
             cluster.publish("before");
-            await().atMost(SOON).ignoreExceptions().until(() -> {
-                cluster.ask(
-                        cluster.leader().clusterNode().nodeId(), new NodeRequest.RaiseLevel("0", FeatureLevels.NEWEST));
-                return NODES.stream()
-                        .allMatch(node -> cluster.node(node).clusterNode().isMember());
-            });
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(LocalCluster.FAILED_REQUEST)
+                    .until(() -> {
+                        cluster.ask(
+                                cluster.leader().clusterNode().nodeId(),
+                                new NodeRequest.RaiseLevel("0", FeatureLevels.NEWEST));
+                        return NODES.stream()
+                                .allMatch(
+                                        node -> cluster.node(node).clusterNode().isMember());
+                    });
             await().atMost(SOON).until(() -> statistics(cluster, "n3").confirmedIndex() > 0);
 
             cluster.stop("n3");
@@ -70,12 +74,14 @@ class DivergedReplicaTest {
             // Transfer leadership to the diverged replica. The request can report a failure even though the transfer
             // happened, because the replica may step down before the old leader hears from it. A new term shows that
             // leadership has changed, so retry only while the term is the same.
-            await().atMost(SOON).ignoreExceptions().until(() -> {
-                if (statistics(cluster, "n1").term() == term) {
-                    cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.HandOver("0", peer));
-                }
-                return true;
-            });
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(LocalCluster.FAILED_REQUEST)
+                    .until(() -> {
+                        if (statistics(cluster, "n1").term() == term) {
+                            cluster.ask(cluster.leader().clusterNode().nodeId(), new NodeRequest.HandOver("0", peer));
+                        }
+                        return true;
+                    });
             await().atMost(SOON)
                     .until(() -> Stream.of("n1", "n2")
                             .map(node -> statistics(cluster, node))

@@ -41,9 +41,7 @@ class FullDiskTest {
                 cluster.start(nodeId, directory.resolve(nodeId));
             }
             await().atMost(SOON)
-                    .ignoreExceptions()
-                    .until(() -> everyNodeVotes(cluster)
-                            && !leader(cluster).orElseThrow().equals("n1"));
+                    .until(() -> everyNodeVotes(cluster) && !cluster.leaderId(0).equals("n1"));
             cluster.publish("there is room");
             assertThat(cluster.node("n1").broker().cluster().transfer("0", "n1"))
                     .failsWithin(SOON)
@@ -138,7 +136,6 @@ class FullDiskTest {
         String other = stopped.equals("n2") ? "n3" : "n2";
         cluster.stop(stopped);
         Optional<String> next = await().atMost(SOON)
-                .ignoreExceptions()
                 .until(() -> leader(cluster), leader -> leader.isPresent() && !leader.equals(Optional.of(stopped)));
         assertThat(next).hasValue(other);
     }
@@ -152,10 +149,10 @@ class FullDiskTest {
     }
 
     private static boolean everyNodeVotes(LocalCluster cluster) {
-        return cluster.describe().shards().get(0).replicas().size() == 3;
+        return cluster.shard(0).replicas().size() == 3;
     }
 
     private static Optional<String> leader(LocalCluster cluster) {
-        return cluster.describe().shards().get(0).leader();
+        return cluster.shard(0).leader();
     }
 }

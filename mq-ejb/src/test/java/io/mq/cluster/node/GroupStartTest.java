@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +71,7 @@ class GroupStartTest {
     /** Subscribes at the group coordinator, and retries until it accepts. */
     private Subscription join(StartPosition start, RecordingSubscriber subscriber) {
         return await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(
                         () -> groupCoordinator()
                                 .consumers()
@@ -86,7 +87,7 @@ class GroupStartTest {
 
     private void publish(int partition, String payload) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(() -> groupCoordinator()
                                 .publisher()
                                 .publish(new PublishRequest(
@@ -113,7 +114,7 @@ class GroupStartTest {
     void uncommittedMessagesAreDeliveredByTheNextGroupCoordinator(int shards) throws IOException {
         start(shards);
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(() -> groupCoordinator()
                                 .topics()
                                 .create("t", PARTITIONS, TopicConfig.DEFAULTS)

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,15 +14,16 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.cluster.Operation;
+import io.mq.core.error.Reason;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.GroupChange;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Selection;
-import io.mq.core.queue.Settlement;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.settle.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -60,7 +62,6 @@ class JobControlsTest {
     void controlsHoldOnEveryNodeBeforeAndAfterAFailover(@TempDir Path directory) throws IOException {
         running.forEach(node -> cluster.start(node, directory.resolve(node)));
         await().atMost(LocalCluster.SOON)
-                .ignoreExceptions()
                 .until(() -> IntStream.range(0, 3)
                                 .mapToObj(cluster::leaderId)
                                 .distinct()
@@ -160,18 +161,7 @@ class JobControlsTest {
     }
 
     private void limit(String group, double rate, int concurrency) {
-        var change = new GroupSettings.Change(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(rate),
-                Optional.of(concurrency));
+        var change = new GroupChange().limits(rate, concurrency).build();
         atCoordinator(group, broker -> broker.groups().configurer().alter(group, change, List.of(JOBS)));
     }
 
@@ -229,7 +219,8 @@ class JobControlsTest {
     private static <T> T retrying(Supplier<CompletableFuture<T>> call) {
         return await().atMost(LocalCluster.SOON)
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(laggingRead(
+                        Reason.GROUP_NOT_FOUND, Reason.TRANSACTION_ROLLED_BACK, Reason.TRANSACTION_UNDECIDED))
                 // Awaitility would keep waiting after a null result.
                 .until(() -> Optional.ofNullable(call.get().join()), result -> true)
                 .orElse(null);

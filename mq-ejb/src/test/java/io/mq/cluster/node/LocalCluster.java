@@ -1,5 +1,8 @@
 package io.mq.cluster.node;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.reason;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
@@ -12,6 +15,7 @@ import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.Reason;
 import io.mq.core.file.Disk;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
@@ -30,6 +34,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +48,9 @@ final class LocalCluster implements Closeable {
 
     /** The timeout of all waits. In a new JVM on a loaded host, forming four clusters at once has taken 40 s. */
     static final Duration SOON = Duration.ofMinutes(2);
+
+    /** How {@link #ask} fails if the node refuses the request or does not respond. */
+    static final Predicate<Throwable> FAILED_REQUEST = type(IOException.class, TimeoutException.class);
 
     private static final long SNAPSHOT_BYTES_PER_SECOND = 100 << 20;
 
@@ -205,10 +214,25 @@ final class LocalCluster implements Closeable {
 
     /** Waits for the shard's leader. Even a healthy shard has none for a moment while leaders are being balanced. */
     String leaderId(int shard) {
+        return awaitShard(shard, found -> found.leader().filter(running::containsKey));
+    }
+
+    /** Waits for the shard's description, which is missing while the nodes are starting or slow to respond. */
+    ClusterDescription.Shard shard(int shard) {
+        return awaitShard(shard, Optional::of);
+    }
+
+    private <T> T awaitShard(int shard, Function<ClusterDescription.Shard, Optional<T>> property) {
         return await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
-                .until(() -> describe().shards().get(shard).leader(), Optional::isPresent)
+                .ignoreExceptionsMatching(reason(Reason.NOT_LEADER))
+                .until(
+                        () -> describe().shards().stream()
+                                .filter(each -> each.name().equals(Integer.toString(shard)))
+                                .findAny()
+                                .flatMap(property),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -219,13 +243,15 @@ final class LocalCluster implements Closeable {
 
     /** Publishes a message at the leader, and retries until that succeeds. */
     void publish(String payload) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> publish(leader().broker, payload));
+        await().atMost(SOON)
+                .ignoreExceptionsMatching(clusterChange(Reason.DISK_FULL))
+                .untilAsserted(() -> publish(leader().broker, payload));
     }
 
     /** Publishes to a partition of a topic with two partitions. */
     void publishTo(int partition, String payload) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange(Reason.DISK_FULL))
                 .untilAsserted(() -> publish(leader().broker, 2, OptionalInt.of(partition), payload));
     }
 

@@ -1,12 +1,15 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +48,9 @@ class OutdatedTierTest {
 
             cluster.stop("n3");
             retry(() -> cluster.leader().broker().topics().delete("orders").join());
-            await().atMost(SOON).ignoreExceptions().until(this::tierFiles, List::isEmpty);
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(type(NoSuchFileException.class))
+                    .until(this::tierFiles, List::isEmpty);
             cluster.stopAll();
             // Alone, the node cannot catch up. The full disk makes it read the object for an eviction.
             cluster.startWithFullDisk("n3", directory.resolve("n3"));
@@ -58,7 +63,7 @@ class OutdatedTierTest {
     }
 
     private static void retry(Runnable call) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(call::run);
+        await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(call::run);
     }
 
     private List<Path> tierFiles() throws IOException {

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +35,7 @@ class OutdatedTopicCopyTest {
             Broker broker = cluster.node("n1").broker();
             TopicConfig forever = TopicConfig.DEFAULTS.with(TopicSetting.RETENTION, TopicConfig.FOREVER);
             Topic topic = await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(() -> broker.topics().create("t", 2, forever).join().topic(), created -> true);
             ShardData shard = cluster.node("n1").clusterNode().data(1);
             RecordBatch old = RecordBatch.of(List.of(new Record(Optional.empty(), ByteBuffer.allocate(1), List.of())));

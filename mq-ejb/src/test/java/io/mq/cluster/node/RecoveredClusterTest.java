@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +12,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.Configuration;
+import io.mq.core.error.Reason;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.message.TopicConfig;
@@ -72,14 +75,14 @@ class RecoveredClusterTest {
             await().atMost(SOON).until(cluster.node("n2").clusterNode()::isMember);
             Broker broker = cluster.node("n1").broker();
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .untilAsserted(() -> broker.topics()
                             .create("orders", SHARDS, TopicConfig.DEFAULTS)
                             .join());
             for (int size : SIZES) {
                 IntStream.range(0, SHARDS)
                         .forEach(partition -> await().atMost(SOON)
-                                .ignoreExceptions()
+                                .ignoreExceptionsMatching(clusterChange())
                                 .untilAsserted(() -> cluster.node(cluster.leaderId((1 + partition) % SHARDS))
                                         .broker()
                                         .publisher()
@@ -106,25 +109,23 @@ class RecoveredClusterTest {
 
     private static void assertMessages(Broker broker) {
         await().atMost(SOON)
-                .ignoreExceptions()
-                .untilAsserted(() -> IntStream.range(0, SHARDS)
-                        .forEach(partition -> assertThat(LongStream.range(
-                                                0,
-                                                broker.topics()
-                                                        .describe("orders")
-                                                        .partitions()
-                                                        .get(partition)
-                                                        .end())
-                                        .mapToObj(offset -> broker.reader()
-                                                .fetch("orders", partition, offset, 1, 8 << 20, Duration.ZERO)
-                                                .join()
-                                                .messages()
-                                                .get(0)
-                                                .record()
-                                                .payload()
-                                                .remaining())
+                .ignoreExceptionsMatching(laggingRead(Reason.STORE_UNAVAILABLE, Reason.TOPIC_DELETED))
+                .untilAsserted(() -> assertThat(
+                                broker.topics().describe("orders").partitions())
+                        .hasSize(SHARDS)
+                        .allSatisfy(each -> assertThat(LongStream.range(0, each.end())
+                                        .mapToObj(offset -> payloadSize(broker, each.partition(), offset))
                                         .distinct())
                                 .isEqualTo(SIZES)));
+    }
+
+    private static int payloadSize(Broker broker, int partition, long offset) {
+        var messages = broker.reader()
+                .fetch("orders", partition, offset, 1, 8 << 20, Duration.ZERO)
+                .join()
+                .messages();
+        assertThat(messages).hasSize(1);
+        return messages.get(0).record().payload().remaining();
     }
 
     @BeforeEach
@@ -183,7 +184,7 @@ class RecoveredClusterTest {
         try (LocalCluster cluster = cluster()) {
             cluster.start("n1", root);
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(laggingRead(Reason.STORE_UNAVAILABLE, Reason.TOPIC_DELETED))
                     .until(() -> !cluster.node("n1")
                             .broker()
                             .reader()

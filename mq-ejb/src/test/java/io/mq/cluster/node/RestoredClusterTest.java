@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -62,7 +64,7 @@ class RestoredClusterTest {
                 Broker broker = cluster.node(nodeId).broker();
                 await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isMember);
                 await().atMost(SOON)
-                        .ignoreExceptions()
+                        .ignoreExceptionsMatching(laggingRead())
                         .untilAsserted(() -> IntStream.range(0, shards)
                                 .forEach(partition -> assertThat(broker.reader()
                                                 .fetch("orders", partition, 0, 10, 1000, Duration.ZERO)
@@ -91,7 +93,7 @@ class RestoredClusterTest {
                     Optional.of(Duration.ofMillis(1)), OptionalLong.empty(), OptionalInt.empty(), Optional.empty());
             retry(() -> broker.topics().create("orders", shards, expiring));
             publishToEachShard(broker, shards);
-            await().atMost(SOON).ignoreExceptions().until(() -> {
+            await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).until(() -> {
                 String job = broker.snapshots().create(false).id();
                 await().atMost(SOON)
                         .until(
@@ -124,6 +126,8 @@ class RestoredClusterTest {
     }
 
     private static void retry(Supplier<CompletableFuture<?>> call) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> call.get().join());
+        await().atMost(SOON)
+                .ignoreExceptionsMatching(clusterChange())
+                .untilAsserted(() -> call.get().join());
     }
 }

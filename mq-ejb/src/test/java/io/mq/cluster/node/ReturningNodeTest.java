@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,14 +39,16 @@ class ReturningNodeTest {
             cluster.stop("n3");
             long keptBytes = Files.size(segment("n3"));
             long lastFile = logStarts("n3").stream().max(Long::compare).orElseThrow();
-            await().atMost(SOON).ignoreExceptions().until(() -> {
-                cluster.publish("y".repeat(60_000));
-                cluster.node("n1").clusterNode().data(0).checkpoint();
-                cluster.node("n2").clusterNode().data(0).checkpoint();
-                // The margin covers the entries that n3 has in its last file.
-                return Stream.concat(logStarts("n1").stream(), logStarts("n2").stream())
-                        .allMatch(start -> start > lastFile + 30);
-            });
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(type(NoSuchFileException.class))
+                    .until(() -> {
+                        cluster.publish("y".repeat(60_000));
+                        cluster.node("n1").clusterNode().data(0).checkpoint();
+                        cluster.node("n2").clusterNode().data(0).checkpoint();
+                        // The margin covers the entries that n3 has in its last file.
+                        return Stream.concat(logStarts("n1").stream(), logStarts("n2").stream())
+                                .allMatch(start -> start > lastFile + 30);
+                    });
 
             AtomicLong usable = new AtomicLong();
             cluster.start("n3", directory.resolve("n3"), new ForwardingDisk(new NioDisk()) {
@@ -71,7 +75,7 @@ class ReturningNodeTest {
 
     private void awaitSameSegment(LocalCluster cluster) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(type(NoSuchFileException.class))
                 .until(() -> Files.mismatch(segment("n3"), segment(cluster.leaderId(0))) < 0);
     }
 

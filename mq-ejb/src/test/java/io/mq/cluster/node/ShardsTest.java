@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +25,7 @@ import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -106,7 +108,7 @@ class ShardsTest {
 
     private static void create(String nodeId, String topic) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(() -> broker(nodeId)
                                 .topics()
                                 .create(topic, PARTITIONS, TopicConfig.DEFAULTS)
@@ -203,16 +205,18 @@ class ShardsTest {
         setDisksLow(true);
         try {
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange(Reason.DISK_FULL))
                     .until(() ->
                             prepared.list("bob"::equals, topic -> true).join().size() == 1);
             // Leaders may move until every node has noticed its low disk, so repeat the decision.
-            await().atMost(SOON).ignoreExceptions().until(() -> {
-                var unused = prepared.decide("y", true, false, owner -> {});
-                return IntStream.range(0, PARTITIONS)
-                        .allMatch(partition ->
-                                payloads("n3", "promised", partition).equals(List.of("xa")));
-            });
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(laggingRead(Reason.DISK_FULL))
+                    .until(() -> {
+                        var unused = prepared.decide("y", true, false, owner -> {});
+                        return IntStream.range(0, PARTITIONS)
+                                .allMatch(partition ->
+                                        payloads("n3", "promised", partition).equals(List.of("xa")));
+                    });
         } finally {
             setDisksLow(false);
         }
@@ -391,7 +395,7 @@ class ShardsTest {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             int to = partition;
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .until(() -> publish("n3", "taken-over", to, "without n2").join() != null);
         }
         start("n2");

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -73,7 +74,7 @@ class SnapshotCutTest {
             NODES.forEach(node -> start(cluster, node));
             snapshot(cluster);
             await().atMost(LocalCluster.SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .untilAsserted(() -> cluster.leader()
                             .broker()
                             .topics()
@@ -157,7 +158,7 @@ class SnapshotCutTest {
     private static SnapshotId snapshot(LocalCluster cluster) {
         return await().atMost(LocalCluster.SOON)
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(
                         () -> {
                             LocalCluster.Node leader = cluster.leader();

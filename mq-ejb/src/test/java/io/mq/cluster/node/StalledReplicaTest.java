@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -105,7 +106,7 @@ class StalledReplicaTest {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             Broker stalled = startThree(cluster);
             await().atMost(SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(slowNode())
                     .until(() -> stalled.cluster().transfer("0", "n1").join() != null);
 
             try {
@@ -116,9 +117,7 @@ class StalledReplicaTest {
                                 () -> assertThat(stalled.status().health().problems())
                                         .anyMatch(problem -> problem.contains("the replica of shard 0 has stalled")));
                 assertThat(stalled.status().health().isReady()).isFalse();
-                await().atMost(SOON)
-                        .ignoreExceptions()
-                        .until(() -> cluster.leader().broker() != stalled);
+                await().atMost(SOON).until(() -> cluster.leader().broker() != stalled);
                 cluster.publish("the others go on");
                 assertFirstMayNotLead(cluster);
                 diskAnswers.complete(null);

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,9 +36,7 @@ class UpgradeTest {
         cluster = LocalCluster.of("n1", "n2", "n3");
         cluster.setOld("n3", true);
         List.of("n1", "n2", "n3").forEach(nodeId -> cluster.start(nodeId, directory.resolve(nodeId)));
-        await().atMost(SOON)
-                .ignoreExceptions()
-                .until(() -> cluster.describe().shards().get(0).replicas().size() == 3);
+        await().atMost(SOON).until(() -> cluster.shard(0).replicas().size() == 3);
         cluster.publish("before");
     }
 
@@ -83,7 +82,7 @@ class UpgradeTest {
 
     private void upgrade() {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(slowNode())
                 .until(() ->
                         cluster.node("n1").broker().cluster().upgrade().join().featureLevel() == FeatureLevels.NEWEST);
     }

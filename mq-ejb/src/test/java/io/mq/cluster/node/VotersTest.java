@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -62,7 +64,7 @@ class VotersTest {
      * the number of shards in which a node votes may differ by at most one between nodes.
      */
     private void awaitVoters(List<String> nodes) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
             ClusterDescription description = cluster.describe();
             Map<String, Integer> votes = new TreeMap<>();
             nodes.forEach(node -> votes.put(node, 0));
@@ -122,7 +124,7 @@ class VotersTest {
         String removed = cluster.leaderId(0);
         // On a busy machine the leadership transfer can time out, and must be retried.
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(slowNode(Reason.MAJORITY_AT_RISK))
                 .until(() ->
                         at(observer).remove(removed).thenApply(done -> true).join());
         List<String> left = new ArrayList<>(NODES);

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,6 @@ class ZonesTest {
                 cluster.start(nodeId, directory.resolve(nodeId));
             }
             String observer = await().atMost(SOON)
-                    .ignoreExceptions()
                     .until(() -> observers(cluster), found -> !found.isEmpty())
                     .get(0);
             BrokerStatus status =
@@ -39,7 +39,7 @@ class ZonesTest {
             cluster.set("mq.cluster.zone", "c");
             cluster.start(observer, directory.resolve(observer));
 
-            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+            await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
                 assertThat(status.warnings()).isEmpty();
                 assertThat(observers(cluster)).hasSize(1).doesNotContain(observer);
                 assertThat(cluster.describe().nodes())
@@ -50,7 +50,7 @@ class ZonesTest {
     }
 
     private static List<String> observers(LocalCluster cluster) {
-        return cluster.describe().shards().get(0).replicas().stream()
+        return cluster.shard(0).replicas().stream()
                 .filter(replica -> replica.role() == Role.OBSERVER)
                 .map(Replica::nodeId)
                 .toList();

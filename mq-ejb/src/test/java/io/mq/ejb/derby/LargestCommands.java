@@ -19,6 +19,7 @@ import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
+import io.mq.core.command.CommandSamples;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.RaiseLevelCommand;
@@ -378,6 +379,12 @@ final class LargestCommands {
                 .toList();
         add(
                 new ConfigureGroupCommand(queue.group(), Optional.empty(), settings, MILLIS),
+                new ConfigureGroupCommand(
+                        "tagged",
+                        Optional.empty(),
+                        CommandSamples.GROUP_SETTINGS.withFilter(settings.filter()),
+                        MILLIS,
+                        true),
                 new ConfigureGroupCommand(
                         "limited",
                         Optional.empty(),

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.CommandSamples;
+import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.message.Claim;
@@ -124,7 +126,12 @@ class StoredTablesTest {
                 row(Generations.LATEST, group, 3L),
                 row(Placements.BY_TOPIC, 1, topic.placement()),
                 row(GroupRecords.GROUPS, "g", new GroupRecord("g", GroupRecord.Kind.LOG, TIME)),
-                row(GroupRecords.SETTINGS, "g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 1")),
+                row(
+                        GroupRecords.SETTINGS,
+                        "g",
+                        new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue().withFilter("a = 1"), false)),
+                row(GroupRecords.SETTINGS, "g", new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, false)),
+                row(GroupRecords.SETTINGS, "g", new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, true)),
                 row(
                         Catalog.LIFETIMES,
                         1,

@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.mq.core.broker.client.ClientRegistry;
-import io.mq.core.session.ClientConnection;
+import io.mq.core.session.quota.ClientConnection;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
 import io.mq.grpc.transport.LingerLimit;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.mq.grpc.consume;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.queue.LeasedMessage;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.session.Session;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.ConsumeMessages;

@@ -2,12 +2,12 @@ package io.mq.grpc.consume;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.error.BrokerException;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Membership;
-import io.mq.core.queue.Membership.LeaveReason;
-import io.mq.core.queue.WorkRequest;
-import io.mq.core.queue.Worker;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Membership;
+import io.mq.core.queue.lease.Membership.LeaveReason;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.lease.Worker;
 import io.mq.core.session.Session;
 import io.mq.grpc.flow.ConsumerThrottle;
 import io.mq.grpc.flow.FrameSize;

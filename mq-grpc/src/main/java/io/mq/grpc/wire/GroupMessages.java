@@ -1,19 +1,22 @@
 package io.mq.grpc.wire;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.message.GroupPause;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.RetryPolicy;
 import io.mq.core.overview.Stall;
 import io.mq.proto.AckMode;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.FetchOffsetsResponse;
 import io.mq.proto.GroupMember;
 import io.mq.proto.GroupStall;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Converts consumer group descriptions and settings to and from protobuf messages. */
@@ -93,45 +96,44 @@ public final class GroupMessages {
     }
 
     public static GroupSettings.Change change(io.mq.proto.GroupSettings requested) {
-        return new GroupSettings.Change(
-                given(requested.getAckModeValue() != 0, requested.getAckMode())
-                        .map(mode -> QueueMessages.constant("ack_mode", mode, GroupRecord.Kind.values())),
-                given(requested.hasFilter(), requested.getFilter()),
-                Times.optional("lease", requested.hasLease(), requested.getLease()),
-                given(requested.hasPrefetch(), requested.getPrefetch()),
-                given(requested.hasMaxAttempts(), requested.getMaxAttempts()),
-                Times.optional("backoff", requested.hasBackoff(), requested.getBackoff()),
-                Times.optional("backoff_max", requested.hasBackoffMax(), requested.getBackoffMax()),
-                given(requested.getAfterLastAttemptValue() != 0, requested.getAfterLastAttempt())
-                        .map(then -> QueueMessages.constant(
-                                "after_last_attempt", then, RetryPolicy.AfterLastAttempt.values())),
-                given(requested.hasBrakePercent(), requested.getBrakePercent()),
-                given(requested.hasRateLimit(), requested.getRateLimit()),
-                given(requested.hasConcurrencyLimit(), requested.getConcurrencyLimit()));
-    }
-
-    private static <T> Optional<T> given(boolean isSet, T value) {
-        return isSet ? Optional.of(value) : Optional.empty();
+        return GroupSettings.Change.from(setting -> Optional.of(fieldOf(setting))
+                .filter(requested::hasField)
+                .map(field -> fromField(setting, requested.getField(field))));
     }
 
     public static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
-        RetryPolicy retries = settings.retries();
-        io.mq.proto.GroupSettings.Builder proto = io.mq.proto.GroupSettings.newBuilder()
-                .setAckMode(AckMode.valueOf(settings.kind().name()))
-                .setFilter(settings.filter())
-                .setLease(Times.toProto(settings.lease()))
-                .setPrefetch(settings.prefetch())
-                .setMaxAttempts(retries.shownMaxAttempts())
-                .setBackoff(Times.toProto(retries.backoff()))
-                .setBackoffMax(Times.toProto(retries.backoffMax()))
-                .setAfterLastAttempt(io.mq.proto.GroupSettings.AfterLastAttempt.valueOf(
-                        retries.afterLastAttempt().name()))
-                .setBrakePercent(retries.brakePercent());
-        // A program for 0.4.0 may compare the response with the settings that it has sent.
-        if (settings.limits().throttles()) {
-            proto.setRateLimit(settings.limits().rate())
-                    .setConcurrencyLimit(settings.limits().concurrency());
+        // A program for an older release may compare the response with the settings that it has sent. The response
+        // therefore has the fields of a later release only if the group uses that release's settings, or newer ones.
+        int level = Math.max(
+                GroupSetting.KIND.level(), settings.withPause(Optional.empty()).level());
+        io.mq.proto.GroupSettings.Builder proto = io.mq.proto.GroupSettings.newBuilder();
+        for (GroupSetting<?> setting : GroupSetting.all()) {
+            if (setting.level() <= level) {
+                FieldDescriptor field = fieldOf(setting);
+                proto.setField(field, toField(field, settings.get(setting)));
+            }
         }
         return proto.build();
+    }
+
+    private static FieldDescriptor fieldOf(GroupSetting<?> setting) {
+        return Objects.requireNonNull(
+                io.mq.proto.GroupSettings.getDescriptor().findFieldByName(setting.fieldName()),
+                () -> "add " + setting.fieldName() + " to GroupSettings in mq.proto");
+    }
+
+    private static Object fromField(GroupSetting<?> setting, Object value) {
+        if (value instanceof EnumValueDescriptor constant) {
+            return QueueMessages.constantNamed(setting.fieldName(), constant.getName(), (Enum<?>[])
+                    setting.type().getEnumConstants());
+        }
+        return value instanceof com.google.protobuf.Duration span ? Times.duration(setting.fieldName(), span) : value;
+    }
+
+    private static Object toField(FieldDescriptor field, Object value) {
+        if (value instanceof Enum<?> constant) {
+            return field.getEnumType().findValueByName(constant.name());
+        }
+        return value instanceof Duration span ? Times.toProto(span) : value;
     }
 }

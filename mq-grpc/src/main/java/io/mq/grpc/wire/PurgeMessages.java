@@ -2,8 +2,8 @@ package io.mq.grpc.wire;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.queue.PurgeOptions;
-import io.mq.core.queue.Purged;
+import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.queue.maintenance.Purged;
 import io.mq.proto.PurgeConsumerGroupRequest;
 import io.mq.proto.PurgeResponse;
 import io.mq.proto.PurgeTopicRequest;

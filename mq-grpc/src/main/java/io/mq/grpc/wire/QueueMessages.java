@@ -2,11 +2,11 @@ package io.mq.grpc.wire;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.QueuedRecord;
-import io.mq.core.queue.Selection;
-import io.mq.core.queue.Settlement;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.settle.Settlement;
 import io.mq.core.session.Session;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.DeliveryState;
@@ -159,8 +159,12 @@ public final class QueueMessages {
 
     /** Returns the broker's enum constant that has the same name as the given protobuf constant. */
     static <E extends Enum<E>> E constant(String field, Enum<?> given, E[] known) {
+        return constantNamed(field, given.name(), known);
+    }
+
+    static <E extends Enum<?>> E constantNamed(String field, String name, E[] known) {
         for (E constant : known) {
-            if (constant.name().equals(given.name())) {
+            if (constant.name().equals(name)) {
                 return constant;
             }
         }

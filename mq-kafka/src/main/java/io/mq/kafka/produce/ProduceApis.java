@@ -4,7 +4,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.kafka.LedPartition;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.CleanupPolicy;
-import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;

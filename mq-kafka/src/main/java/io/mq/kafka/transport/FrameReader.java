@@ -2,7 +2,7 @@ package io.mq.kafka.transport;
 
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryAccount.Reservation;
-import io.mq.core.session.Credentials;
+import io.mq.core.session.auth.Credentials;
 import io.mq.kafka.auth.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;

@@ -1,11 +1,13 @@
 package io.mq.kafka.group;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.kafka.KafkaOffset;
+import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestKafkaCluster;
 import io.mq.kafka.TestKafkaCluster.Member;
@@ -24,7 +26,8 @@ class GroupFailoverTest {
     private final TestKafkaCluster cluster = new TestKafkaCluster();
 
     private static ConditionFactory eventually() {
-        return await().atMost(TestKafka.TIMEOUT).ignoreExceptions();
+        return await().atMost(TestKafka.TIMEOUT)
+                .ignoreExceptionsMatching(clusterChange().or(RawClient.DISCONNECTED));
     }
 
     @Test
@@ -57,14 +60,13 @@ class GroupFailoverTest {
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).heartbeat() == Errors.NONE);
             eventually()
-                    .until(() -> KafkaOffset.of(cluster.leader(shard)
-                                            .broker()
-                                            .groups()
-                                            .kafka()
-                                            .offsets(group)
-                                            .get(0))
-                                    .offset()
-                            == 7);
+                    .untilAsserted(() -> assertThat(cluster.leader(shard)
+                                    .broker()
+                                    .groups()
+                                    .kafka()
+                                    .offsets(group))
+                            .map(stored -> KafkaOffset.of(stored).offset())
+                            .startsWith(7L));
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).commit(3) == Errors.NONE);
             eventually().untilAsserted(() -> {

@@ -1,5 +1,7 @@
 package io.mq.kafka.metadata;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
+import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +26,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ThrowingRunnable;
@@ -45,7 +48,7 @@ class ClusterMetadataTest {
             eventually(this::followerCreatesATopic);
             eventually(this::allNodesAgreeOnTheBrokersAndTheLeader);
             MetadataResponseData before = await().atMost(TestKafka.TIMEOUT)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(RawClient.DISCONNECTED)
                     .until(
                             () -> metadata(follower(), "orders", false),
                             known -> known.brokers().size() == 3);
@@ -76,7 +79,7 @@ class ClusterMetadataTest {
     private static void eventually(ThrowingRunnable step) {
         await().atMost(TestKafka.TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(slowNode().or(RawClient.DISCONNECTED))
                 .untilAsserted(step);
     }
 
@@ -106,6 +109,12 @@ class ClusterMetadataTest {
                 metadata(member, topic, mayCreate).topics().find(topic).errorCode());
     }
 
+    private static MetadataResponsePartition onlyPartition(MetadataResponseData response) {
+        return assertThat(response.topics().find("orders").partitions())
+                .singleElement()
+                .actual();
+    }
+
     private void followerCreatesATopic() throws IOException {
         assertThat(error(follower(), "orders", true)).isEqualTo(Errors.NONE);
     }
@@ -113,14 +122,15 @@ class ClusterMetadataTest {
     private void allNodesAgreeOnTheBrokersAndTheLeader() throws IOException {
         for (Member member : cluster.running()) {
             MetadataResponseData response = metadata(member, "orders", false);
-            int leader = response.topics().find("orders").partitions().get(0).leaderId();
+            int leader = onlyPartition(response).leaderId();
 
             assertThat(response.brokers())
                     .map(MetadataResponseBroker::port)
                     .containsExactlyInAnyOrderElementsOf(
                             cluster.running().stream().map(Member::port).toList());
-            assertThat(response.brokers().find(leader).port())
-                    .isEqualTo(cluster.leader(0).port());
+            assertThat(response.brokers().find(leader))
+                    .isNotNull()
+                    .returns(cluster.leader(0).port(), MetadataResponseBroker::port);
             assertThat(response.controllerId()).isEqualTo(leader);
         }
     }
@@ -154,17 +164,20 @@ class ClusterMetadataTest {
 
     private void followerNeverReportsANewTopicAsUnknown() {
         List<Errors> errors = new ArrayList<>();
-        await().atMost(TestKafka.TIMEOUT).pollInSameThread().ignoreExceptions().until(() -> {
-            String name = "new-" + errors.size();
-            Member follower = follower();
-            cluster.leader(0)
-                    .broker()
-                    .topics()
-                    .create(name, 1, TopicConfig.DEFAULTS)
-                    .join();
-            errors.add(error(follower, name, false));
-            return errors.size() == 20;
-        });
+        await().atMost(TestKafka.TIMEOUT)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(clusterChange().or(RawClient.DISCONNECTED))
+                .until(() -> {
+                    String name = "new-" + errors.size();
+                    Member follower = follower();
+                    cluster.leader(0)
+                            .broker()
+                            .topics()
+                            .create(name, 1, TopicConfig.DEFAULTS)
+                            .join();
+                    errors.add(error(follower, name, false));
+                    return errors.size() == 20;
+                });
 
         assertThat(errors).isSubsetOf(Errors.NONE, Errors.LEADER_NOT_AVAILABLE);
     }
@@ -176,8 +189,7 @@ class ClusterMetadataTest {
         MetadataResponseData response = metadata(follower(), "orders", false);
 
         assertThat(response.brokers()).hasSize(1);
-        assertThat(response.topics().find("orders").partitions().get(0).errorCode())
-                .isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
+        assertThat(onlyPartition(response).errorCode()).isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
         assertThat(follower().broker().status().warnings()).anyMatch(warning -> warning.contains("set mq.kafka.addr"));
     }
 

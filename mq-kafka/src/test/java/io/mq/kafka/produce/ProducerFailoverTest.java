@@ -1,5 +1,6 @@
 package io.mq.kafka.produce;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,7 @@ class ProducerFailoverTest {
         try (cluster) {
             cluster.start(directory, 2);
             await().atMost(TestKafka.TIMEOUT)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(clusterChange())
                     .untilAsserted(() -> cluster.leader(0)
                             .broker()
                             .topics()

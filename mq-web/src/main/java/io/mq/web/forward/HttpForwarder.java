@@ -9,7 +9,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Deployment;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.session.ForwardedCaller;
+import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.tls.NodeDialing;
 import io.mq.web.request.IdempotencyKey;
 import io.mq.web.response.BodySource;

@@ -2,10 +2,10 @@ package io.mq.web.representation;
 
 import io.mq.core.backlog.Cause;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.queue.DiscardRequest;
-import io.mq.core.queue.FailureFilter;
-import io.mq.core.queue.FailureTally;
-import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.admin.DiscardRequest;
+import io.mq.core.queue.admin.FailureFilter;
+import io.mq.core.queue.admin.FailureTally;
+import io.mq.core.queue.admin.QueueStatistics;
 import io.mq.web.request.Field;
 import io.mq.web.request.Within;
 import java.time.Instant;

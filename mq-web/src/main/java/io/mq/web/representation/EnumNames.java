@@ -15,7 +15,7 @@ public final class EnumNames {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    public static <E extends Enum<E>> E read(String field, String text, E[] known) {
+    public static <E extends Enum<?>> E read(String field, String text, E[] known) {
         return Stream.of(known)
                 .filter(constant -> constant.name().equalsIgnoreCase(text))
                 .findFirst()

@@ -13,13 +13,13 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupPause;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
-import io.mq.core.message.RetryPolicy;
 import io.mq.core.overview.GroupSample;
 import io.mq.web.representation.QueueJson.QueueTopic;
 import io.mq.web.representation.StallJson.GroupStall;
 import io.mq.web.request.Field;
+import io.mq.web.request.Members;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import java.time.Duration;
@@ -299,7 +299,7 @@ public final class GroupJson {
 
     /**
      * A group's settings, or an update in which omitted fields stay unchanged. A log group has only {@code ackMode} and
-     * {@code filter}.
+     * {@code filter}. Each {@link GroupSetting} is bound to the component of its name.
      */
     @Schema(additionalProperties = Schema.False.class)
     public record GroupConfig(
@@ -368,37 +368,14 @@ public final class GroupJson {
             String warning) {
 
         public static GroupConfig of(GroupSettings settings, Optional<String> warning) {
-            if (!settings.isQueue()) {
-                return new GroupConfig(
-                        settings.kind().name(),
-                        settings.filter(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        warning.orElse(null));
-            }
-            RetryPolicy retries = settings.retries();
-            return new GroupConfig(
-                    settings.kind().name(),
-                    settings.filter(),
-                    DurationText.format(settings.lease()),
-                    settings.prefetch(),
-                    retries.shownMaxAttempts(),
-                    DurationText.format(retries.backoff()),
-                    DurationText.format(retries.backoffMax()),
-                    EnumNames.of(retries.afterLastAttempt()),
-                    retries.brakePercent(),
-                    settings.limits().rate(),
-                    settings.limits().concurrency(),
-                    null,
-                    warning.orElse(null));
+            Map<String, Object> members = new HashMap<>();
+            GroupSetting.all().stream()
+                    .filter(setting -> settings.isQueue() || !setting.isForQueues())
+                    .forEach(setting -> members.put(setting.name(), toMember(settings.get(setting))));
+            // Unlike other constants, the kind is in upper case throughout the API.
+            members.put(GroupSetting.KIND.name(), settings.kind().name());
+            warning.ifPresent(text -> members.put("warning", text));
+            return Members.of(GroupConfig.class).create(members);
         }
 
         public List<String> topicsToAdd() {
@@ -412,25 +389,23 @@ public final class GroupJson {
             if (Objects.equals(maxAttempts, 0)) {
                 throw Field.invalid("maxAttempts", "must be at least 1, or -1 for no limit");
             }
-            return new GroupSettings.Change(
-                    Optional.ofNullable(ackMode)
-                            .map(text -> EnumNames.read("ackMode", text, GroupRecord.Kind.values())),
-                    Optional.ofNullable(filter),
-                    span("lease", lease),
-                    Optional.ofNullable(prefetch),
-                    Optional.ofNullable(maxAttempts),
-                    span("backoff", backoff),
-                    span("backoffMax", backoffMax),
-                    Optional.ofNullable(afterLastAttempt)
-                            .map(text ->
-                                    EnumNames.read("afterLastAttempt", text, RetryPolicy.AfterLastAttempt.values())),
-                    Optional.ofNullable(brakePercent),
-                    Optional.ofNullable(rateLimit),
-                    Optional.ofNullable(concurrencyLimit));
+            return GroupSettings.Change.from(setting -> Members.of(GroupConfig.class)
+                    .valueIn(this, setting.name())
+                    .map(value -> fromMember(setting, value)));
         }
 
-        private static Optional<Duration> span(String name, String text) {
-            return Optional.ofNullable(text).map(given -> Field.duration(name, given));
+        private static Object toMember(Object value) {
+            if (value instanceof Enum<?> constant) {
+                return EnumNames.of(constant);
+            }
+            return value instanceof Duration span ? DurationText.format(span) : value;
+        }
+
+        private static Object fromMember(GroupSetting<?> setting, Object value) {
+            if (setting.type().getEnumConstants() instanceof Enum<?>[] constants) {
+                return EnumNames.read(setting.name(), (String) value, constants);
+            }
+            return setting.type() == Duration.class ? Field.duration(setting.name(), (String) value) : value;
         }
     }
 

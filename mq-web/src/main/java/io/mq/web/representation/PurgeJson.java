@@ -2,8 +2,8 @@ package io.mq.web.representation;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.queue.PurgeOptions;
-import io.mq.core.queue.Purged;
+import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.queue.maintenance.Purged;
 import io.mq.web.request.Field;
 import java.time.Instant;
 import java.util.List;

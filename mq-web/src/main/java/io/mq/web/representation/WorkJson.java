@@ -1,10 +1,10 @@
 package io.mq.web.representation;
 
 import io.mq.core.config.DurationText;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.QueuedRecord;
-import io.mq.core.queue.Selection;
-import io.mq.core.queue.Settlement;
+import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.settle.Settlement;
 import io.mq.web.problem.Problem;
 import io.mq.web.representation.MessageJson.Content;
 import io.mq.web.request.Field;

@@ -7,10 +7,12 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The members that a JSON object may have, derived from the components of a record. */
-final class Members<T extends Record> {
+public final class Members<T extends Record> {
 
     private static final ClassValue<Members<?>> ALL = new ClassValue<>() {
         @Override
@@ -19,6 +21,7 @@ final class Members<T extends Record> {
         }
     };
 
+    private final RecordComponent[] components;
     private final List<Field> fields;
     private final List<String> names;
 
@@ -34,7 +37,7 @@ final class Members<T extends Record> {
     private Members(Class<T> type) {
         WrongShapeAdvice declared = type.getAnnotation(WrongShapeAdvice.class);
         advice = declared == null ? "" : "; " + declared.value();
-        RecordComponent[] components = type.getRecordComponents();
+        components = type.getRecordComponents();
         fields = Arrays.stream(components)
                 .map(component ->
                         Field.declared(Field.nameOf(component), component.getType(), component.getAnnotations()))
@@ -50,7 +53,7 @@ final class Members<T extends Record> {
     }
 
     @SuppressWarnings("unchecked") // The cached value was computed from this class.
-    static <T extends Record> Members<T> of(Class<T> type) {
+    public static <T extends Record> Members<T> of(Class<T> type) {
         return (Members<T>) ALL.get(type);
     }
 
@@ -65,8 +68,7 @@ final class Members<T extends Record> {
 
     /** Returns the element type of a list member. */
     Class<?> elementType(int member) {
-        ParameterizedType list = (ParameterizedType)
-                constructor.getDeclaringClass().getRecordComponents()[member].getGenericType();
+        ParameterizedType list = (ParameterizedType) components[member].getGenericType();
         return (Class<?>) list.getActualTypeArguments()[0];
     }
 
@@ -97,6 +99,20 @@ final class Members<T extends Record> {
         return path.isEmpty()
                 ? field
                 : new Field(path + field.name(), field.type(), field.isRequired(), field.bounds());
+    }
+
+    /** Returns the value of the member with this name, or empty if it is omitted. */
+    public Optional<Object> valueIn(T object, String name) {
+        try {
+            return Optional.ofNullable(components[find("", name)].getAccessor().invoke(object));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Creates an object from the values of its members, by name. */
+    public T create(Map<String, Object> values) {
+        return create(names.stream().map(values::get).toArray());
     }
 
     T create(Object[] values) {

@@ -3,7 +3,7 @@ package io.mq.web.resource;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.queue.Listing;
+import io.mq.core.queue.admin.Listing;
 import io.mq.web.problem.Problem;
 import io.mq.web.representation.Encoding;
 import io.mq.web.representation.MessageBody;

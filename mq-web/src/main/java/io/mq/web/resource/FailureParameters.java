@@ -1,6 +1,6 @@
 package io.mq.web.resource;
 
-import io.mq.core.queue.FailureFilter;
+import io.mq.core.queue.admin.FailureFilter;
 import io.mq.web.representation.DeadLetterJson;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.QueryParam;

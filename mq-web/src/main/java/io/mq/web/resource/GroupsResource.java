@@ -6,7 +6,7 @@ import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.overview.GroupSample;
-import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.GroupJson.CommitOffset;

@@ -5,7 +5,7 @@ import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
-import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.PurgeJson;

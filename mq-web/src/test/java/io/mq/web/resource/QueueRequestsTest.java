@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.queue.Listing;
+import io.mq.core.queue.admin.Listing;
 import io.mq.web.representation.Encoding;
 import io.mq.web.response.BodySources;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.core.broker.shard.ShardData;
-import io.mq.core.storage.Watermark;
+import io.mq.core.storage.directory.Watermark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;

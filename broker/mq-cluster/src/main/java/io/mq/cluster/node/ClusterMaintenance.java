@@ -8,7 +8,7 @@ import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.file.FsyncLatency;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.tls.LiveCertificates;
 import java.io.IOException;

@@ -33,7 +33,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.FsyncLatency;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.overview.NodeReport;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.task.BackgroundTasks;
 import java.io.Closeable;

@@ -9,7 +9,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.journal.RaftLog.Replica;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.storage.SegmentFile;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

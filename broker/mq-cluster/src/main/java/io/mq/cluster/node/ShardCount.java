@@ -2,8 +2,8 @@ package io.mq.cluster.node;
 
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.storage.DataDirectory;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.DataDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -73,7 +73,7 @@ final class TermHistory {
 
     private void save() throws IOException {
         String content = terms.entrySet().stream()
-                .map(each -> "%d=%d%n".formatted(each.getKey(), each.getValue()))
+                .map(each -> each.getKey() + "=" + each.getValue() + "\n")
                 .collect(Collectors.joining());
         disk.replace(file, content.getBytes(StandardCharsets.UTF_8));
     }

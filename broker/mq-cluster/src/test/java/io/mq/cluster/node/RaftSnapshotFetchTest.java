@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import static io.mq.core.broker.shard.ShardDataFixture.NOW;
 import static io.mq.core.broker.shard.ShardDataFixture.SEGMENT_BYTES;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,8 +35,9 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.storage.LogCursor;
 import io.mq.core.storage.LogTier;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import io.mq.core.storage.segment.LogCursor;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -189,7 +191,7 @@ class RaftSnapshotFetchTest {
 
     private void assertReadable(long offset) {
         await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(type(SegmentNotCachedException.class))
                 .until(() -> !receiver.fixture
                         .log(partition)
                         .read(new LogCursor(offset), 1)

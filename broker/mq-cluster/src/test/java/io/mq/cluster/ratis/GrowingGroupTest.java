@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -193,7 +192,7 @@ class GrowingGroupTest {
         group.join(group.start("c", LogPosition.START, new Fetching()));
         // Retry, because a busy machine can exceed the one-second transfer timeout.
         await().atMost(SOON)
-                .ignoreExceptionsInstanceOf(CompletionException.class)
+                .ignoreExceptionsMatching(ReplicaGroup.REFUSED_CHANGE)
                 .until(() -> {
                     group.handOverTo(first);
                     first.membership().transfer("b").join();

@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -55,7 +56,7 @@ class ObserverTest {
 
     private void publish(String text) {
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(clusterChange())
                 .until(() -> group.leader().journal().submit(command(text)).join() != null);
         acknowledged.add(text);
     }
@@ -141,12 +142,14 @@ class ObserverTest {
         Replica leader = group.leader();
         Replica other = followerOf(leader);
         group.awaitAgreement("before");
-        await().atMost(SOON).ignoreExceptions().until(() -> {
-            leader.membership()
-                    .changeVoters(Optional.of("d"), Optional.of(other.id()))
-                    .join();
-            return true;
-        });
+        await().atMost(SOON)
+                .ignoreExceptionsMatching(ReplicaGroup.REFUSED_CHANGE)
+                .until(() -> {
+                    leader.membership()
+                            .changeVoters(Optional.of("d"), Optional.of(other.id()))
+                            .join();
+                    return true;
+                });
         awaitObserver(other);
         assertAgreement("changed");
         group.stop(leader);

@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.InParallel;
@@ -25,11 +26,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -60,6 +62,9 @@ final class ReplicaGroup implements Closeable {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration SOON = Duration.ofSeconds(30);
+
+    /** Ratis refuses a change of leader or members with an IOException, or fails a state check while its role changes. */
+    static final Predicate<Throwable> REFUSED_CHANGE = type(IOException.class, IllegalStateException.class);
 
     private static final AtomicInteger GROUPS = new AtomicInteger();
 
@@ -269,7 +274,7 @@ final class ReplicaGroup implements Closeable {
     void join(Replica replica, int votersMax) throws IOException {
         replica.shard().createEmpty();
         // Retry, because on a slow machine the leader may be deposed before it has added the replica.
-        await().atMost(SOON).ignoreExceptions().until(() -> {
+        await().atMost(SOON).ignoreExceptionsMatching(REFUSED_CHANGE).until(() -> {
             leader().membership()
                     .add(replica.id(), address(replica.id()), Optional.empty(), votersMax)
                     .join();
@@ -417,6 +422,9 @@ final class ReplicaGroup implements Closeable {
     Replica leaderOf(Collection<Replica> candidates) {
         return await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
+
+                // A replica has no Ratis division while it reopens its log.
+                .ignoreExceptionsMatching(type(GroupMismatchException.class))
                 .until(() -> leaderNow(candidates), Optional::isPresent)
                 .orElseThrow();
     }
@@ -433,15 +441,13 @@ final class ReplicaGroup implements Closeable {
 
     /** Retries until the replica leads, because a busy machine can exceed the one-second transfer timeout. */
     void handOverTo(Replica next) {
-        await().atMost(SOON)
-                .ignoreExceptionsInstanceOf(CompletionException.class)
-                .until(() -> {
-                    Replica leader = leader();
-                    if (!leader.equals(next)) {
-                        leader.membership().transfer(next.id()).join();
-                    }
-                    return leader.equals(next);
-                });
+        await().atMost(SOON).ignoreExceptionsMatching(REFUSED_CHANGE).until(() -> {
+            Replica leader = leader();
+            if (!leader.equals(next)) {
+                leader.membership().transfer(next.id()).join();
+            }
+            return leader.equals(next);
+        });
     }
 
     Collection<Replica> running() {

@@ -94,7 +94,7 @@ final class Transitions {
 
     Optional<DeliveryState> settle(MessageSettlement settlement, long now, RetryPolicy retries) {
         if (dropsPartOfRange(settlement)) {
-            return UnreadableRanges.isolate(slots, settlement.offset(), settlement.leaseId())
+            return UnreadableRanges.isolate(slots, settlement.offset(), settlement.endOffset())
                     .map(part -> end(part, DeliveryState.SKIPPED));
         }
         Slot slot = slots.find(settlement.offset());
@@ -104,9 +104,7 @@ final class Transitions {
     }
 
     private boolean dropsPartOfRange(MessageSettlement settlement) {
-        boolean drops =
-                settlement.action() == SettlementAction.SKIP || settlement.action() == SettlementAction.DISCARD_PARKED;
-        Slot slot = drops && settlement.leaseId() != 0 ? slots.covering(settlement.offset()) : null;
+        Slot slot = settlement.endOffset() != 0 ? slots.covering(settlement.offset()) : null;
         return slot != null && slot.isRange();
     }
 

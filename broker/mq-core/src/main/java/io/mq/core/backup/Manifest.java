@@ -1,7 +1,7 @@
 package io.mq.core.backup;
 
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

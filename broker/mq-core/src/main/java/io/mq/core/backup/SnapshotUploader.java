@@ -7,7 +7,7 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.LogState;
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -12,12 +12,10 @@ import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.BrokerPlatform;
-import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.tier.TierStatus;
-import io.mq.core.broker.tier.Tiering;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -29,11 +27,9 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.memory.MemoryBudget;
-import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.overview.Sampler;
 import io.mq.core.queue.Queues;
 import io.mq.core.search.Searches;
-import io.mq.core.storage.DataDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -60,97 +56,50 @@ public final class Broker implements Closeable {
      */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final DataDirectory directory;
-
-    private final Optional<ObjectStore> objectStore;
+    private final NodeResources node;
+    private final StorageParts storage;
+    private final CatalogParts catalog;
+    private final PublishParts publishing;
+    private final ReadParts reading;
+    private final GroupParts consuming;
+    private final Services services;
+    private final Monitoring monitoring;
     private final Shards shards;
-    private final BrokerThreads threads;
-    private final MemoryBudget memory;
-    private final Topics topics;
-    private final Publisher publisher;
-    private final BatchPublisher batchPublisher;
-    private final MessageFetcher reader;
-    private final KafkaLogs kafkaLogs;
-    private final Searches searches;
-    private final Sampler sampler;
-    private final Clients clients;
-    private final Groups groups;
-    private final Consumers consumers;
-    private final Queues queues;
-    private final Connections connections;
-    private final TransactionOperations transactions;
-    private final BrokerStatus status;
-    private final AccessEntries accessEntries;
-    private final Shredder shredder;
-    private final Snapshots snapshots;
-    private final Tiering tiering;
-    private final Compaction compaction;
-    private final Leadership leadership;
-    private final ClusterOperations cluster;
-    private final BrokerClock clock;
-    private final Optional<NodeMembership> membership;
     private final Router router;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    Broker(
-            DataDirectory directory,
-            Optional<ObjectStore> objectStore,
-            Shards shards,
-            BrokerThreads threads,
-            MemoryBudget memory,
-            Topics topics,
-            Publisher publisher,
-            BatchPublisher batchPublisher,
-            MessageFetcher reader,
-            KafkaLogs kafkaLogs,
-            Searches searches,
-            Sampler sampler,
-            Clients clients,
-            Groups groups,
+    /** The components that build on several subjects. */
+    record Services(
             Consumers consumers,
-            Queues queues,
-            Connections connections,
             TransactionOperations transactions,
-            BrokerStatus status,
-            AccessEntries accessEntries,
-            Shredder shredder,
+            Connections connections,
             Snapshots snapshots,
-            Tiering tiering,
             Compaction compaction,
-            Leadership leadership,
-            ClusterOperations cluster,
-            BrokerClock clock,
-            Optional<NodeMembership> membership) {
-        this.directory = directory;
-        this.objectStore = objectStore;
-        this.shards = shards;
-        this.threads = threads;
-        this.memory = memory;
-        this.topics = topics;
-        this.publisher = publisher;
-        this.batchPublisher = batchPublisher;
-        this.reader = reader;
-        this.kafkaLogs = kafkaLogs;
-        this.searches = searches;
-        this.sampler = sampler;
-        this.clients = clients;
-        this.groups = groups;
-        this.consumers = consumers;
-        this.queues = queues;
-        this.connections = connections;
-        this.transactions = transactions;
-        this.status = status;
-        this.accessEntries = accessEntries;
-        this.shredder = shredder;
-        this.snapshots = snapshots;
-        this.tiering = tiering;
-        this.compaction = compaction;
-        this.leadership = leadership;
-        this.cluster = cluster;
-        this.clock = clock;
-        this.membership = membership;
-        this.router = new Router(shards, leadership, consumers, membership);
+            ClusterOperations cluster) {}
+
+    /** The components that report on the node and its clients. */
+    record Monitoring(BrokerStatus status, Sampler sampler, Clients clients) {}
+
+    Broker(
+            NodeResources node,
+            StorageParts storage,
+            CatalogParts catalog,
+            PublishParts publishing,
+            ReadParts reading,
+            GroupParts consuming,
+            Services services,
+            Monitoring monitoring) {
+        this.node = node;
+        this.storage = storage;
+        this.catalog = catalog;
+        this.publishing = publishing;
+        this.reading = reading;
+        this.consuming = consuming;
+        this.services = services;
+        this.monitoring = monitoring;
+        this.shards = storage.shards();
+        this.router = new Router(shards, shards.catalog().leadership(), services.consumers(), node.membership());
     }
 
     /**
@@ -173,59 +122,59 @@ public final class Broker implements Closeable {
     }
 
     public MemoryBudget memory() {
-        return memory;
+        return node.memory();
     }
 
     public Topics topics() {
-        return topics;
+        return catalog.topics();
     }
 
     public Publisher publisher() {
-        return publisher;
+        return publishing.publisher();
     }
 
     public BatchPublisher batchPublisher() {
-        return batchPublisher;
+        return publishing.batchPublisher();
     }
 
     public MessageFetcher reader() {
-        return reader;
+        return reading.fetcher();
     }
 
     public KafkaLogs kafkaLogs() {
-        return kafkaLogs;
+        return reading.kafkaLogs();
     }
 
     public Searches searches() {
-        return searches;
+        return reading.searches();
     }
 
     public Sampler sampler() {
-        return sampler;
+        return monitoring.sampler();
     }
 
     public Clients clients() {
-        return clients;
+        return monitoring.clients();
     }
 
     public Groups groups() {
-        return groups;
+        return consuming.groups();
     }
 
     public Consumers consumers() {
-        return consumers;
+        return services.consumers();
     }
 
     public Queues queues() {
-        return queues;
+        return consuming.queues();
     }
 
     public Connections connections() {
-        return connections;
+        return services.connections();
     }
 
     public TransactionOperations transactions() {
-        return transactions;
+        return services.transactions();
     }
 
     /** Returns whether the group is a queue group, according to this node's possibly stale state. */
@@ -242,7 +191,7 @@ public final class Broker implements Closeable {
     }
 
     public BrokerStatus status() {
-        return status;
+        return monitoring.status();
     }
 
     public RetentionHold retentionHold() {
@@ -250,29 +199,29 @@ public final class Broker implements Closeable {
     }
 
     public Snapshots snapshots() {
-        return snapshots;
+        return services.snapshots();
     }
 
     public TierStatus tierStatus() {
-        return tiering.status();
+        return storage.tiering().status();
     }
 
     public Compaction compaction() {
-        return compaction;
+        return services.compaction();
     }
 
     public Shredder shredder() {
-        return shredder;
+        return catalog.shredder();
     }
 
     /** Returns the store of users, tokens and access rules. */
     public AccessEntries accessEntries() {
-        return accessEntries;
+        return catalog.accessEntries();
     }
 
     /** Returns this node's view of which node leads the catalog shard. A node that is not in a cluster always leads. */
     public Leadership leadership() {
-        return leadership;
+        return shards.catalog().leadership();
     }
 
     /** Returns this node's view of which node leads each shard, in shard order. The catalog shard comes first. */
@@ -310,11 +259,11 @@ public final class Broker implements Closeable {
     }
 
     public ClusterOperations cluster() {
-        return cluster;
+        return services.cluster();
     }
 
     public BrokerClock clock() {
-        return clock;
+        return node.clock();
     }
 
     /**
@@ -323,20 +272,20 @@ public final class Broker implements Closeable {
      * operations keep working.
      */
     public void drain() {
-        status.markClosing();
-        connections.drain();
-        membership.ifPresent(NodeMembership::drain);
-        reader.drain();
-        kafkaLogs.drain();
-        searches.drain();
-        consumers.drain();
-        queues.dispatchers()
+        monitoring.status().markClosing();
+        services.connections().drain();
+        node.membership().ifPresent(NodeMembership::drain);
+        reading.drain();
+        services.consumers().drain();
+        consuming
+                .queues()
+                .dispatchers()
                 .endAll(BrokerException.shuttingDown("receive from another node, or retry after the restart"));
     }
 
     /** Returns a future that completes when {@link #drain} has notified every subscriber. */
     public CompletableFuture<Void> drained() {
-        return consumers.drained();
+        return services.consumers().drained();
     }
 
     /**
@@ -354,22 +303,22 @@ public final class Broker implements Closeable {
     }
 
     private void closeInOrder() throws IOException {
-        snapshots.stop();
-        tiering.close();
+        services.snapshots().stop();
+        storage.tiering().close();
         drain();
-        threads.stopMaintenance();
-        compaction.close();
+        node.threads().stopMaintenance();
+        services.compaction().close();
         for (Shard shard : shards.all()) {
             shard.journal().drain();
         }
         for (Shard shard : shards.all()) {
             close(shard.data());
         }
-        if (objectStore.isPresent()) {
-            objectStore.get().close();
+        if (storage.objectStore().isPresent()) {
+            storage.objectStore().get().close();
         }
-        threads.stop();
-        directory.close();
+        node.threads().stop();
+        node.directory().close();
     }
 
     private static void close(ShardData data) throws IOException {

@@ -13,7 +13,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.overview.NodeReport;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;

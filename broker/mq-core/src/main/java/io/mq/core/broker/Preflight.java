@@ -14,7 +14,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.error.StartupReport;
 import io.mq.core.file.NioDisk;
 import io.mq.core.objectstore.S3Config;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.QueueHost;
+import io.mq.core.queue.context.QueueHost;
 import io.mq.core.state.StateView;
 import io.mq.core.task.BackgroundTasks;
 import java.util.Collection;

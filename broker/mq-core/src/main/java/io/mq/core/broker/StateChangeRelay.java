@@ -7,7 +7,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Dispatchers;
+import io.mq.core.queue.lease.Dispatchers;
 import io.mq.core.state.StateView;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.storage.SegmentLog;

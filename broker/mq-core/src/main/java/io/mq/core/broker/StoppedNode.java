@@ -6,7 +6,7 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupReport;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.Closeable;
 import java.nio.file.Path;
 

@@ -18,7 +18,7 @@ import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentErasure;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.SegmentRewrite;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -10,7 +10,7 @@ import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.SegmentFile;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.mq.core.state.table.LogFiles;
 import io.mq.core.state.table.LogFiles.ChangedLog;
 import io.mq.core.state.table.LogFiles.DeletedTopic;
 import io.mq.core.storage.SegmentLog;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -15,7 +15,7 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentFile;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -1,6 +1,6 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.segment.SegmentVersion;
 
 /**
  * One file of a snapshot.

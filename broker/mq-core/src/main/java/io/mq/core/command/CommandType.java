@@ -104,7 +104,9 @@ public enum CommandType {
     APPEND_ONCE(65, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     EXPIRE_DEDUPLICATION_IDS(66, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     TRANSACT_WITH_IDS(67, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
-    PREPARE_WITH_IDS(68, FeatureLevels.RELEASE_0_5, Proposer.LEADER);
+    PREPARE_WITH_IDS(68, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
+
+    CONFIGURE_TAGGED_GROUP(69, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

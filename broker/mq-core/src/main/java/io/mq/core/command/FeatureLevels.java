@@ -37,8 +37,11 @@ public final class FeatureLevels {
     /** Adds the commands and state machine rules of mq 0.5.0. */
     public static final int RELEASE_0_5 = 9;
 
+    /** Adds the formats of mq 0.6.0. Not released yet, so new commands and settings belong here. */
+    public static final int RELEASE_0_6 = 10;
+
     /** The highest level that this version of mq supports. */
-    public static final int NEWEST = RELEASE_0_5;
+    public static final int NEWEST = RELEASE_0_6;
 
     private FeatureLevels() {}
 }

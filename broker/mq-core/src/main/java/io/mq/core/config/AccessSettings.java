@@ -19,7 +19,7 @@ public final class AccessSettings {
             text -> SignIn.valueOf(oneOf(text, "off", "optional", "required")));
 
     /**
-     * The value is parsed to the name of an {@code io.mq.core.session.CertificateUsers} constant. For example,
+     * The value is parsed to the name of an {@code io.mq.core.session.auth.CertificateUsers} constant. For example,
      * {@code common-name} becomes {@code COMMON_NAME}.
      */
     public static final Setting<String> CERTIFICATE_USER = GROUP.add(

@@ -43,6 +43,18 @@ public final class ProcessSource {
         return new ProcessSource(System.getProperties(), System.getenv()).sharedConfiguration(names, others);
     }
 
+    /**
+     * Like {@link #read()}, but with the given settings instead of the system properties and the environment.
+     *
+     * @param defaults rank below the {@code mq.config} file
+     */
+    public static Configuration readIsolated(Map<String, String> settings, Map<String, String> defaults) {
+        Properties properties = new Properties();
+        settings.forEach(properties::setProperty);
+        return new ProcessSource(properties, Map.of())
+                .validate(settings.keySet(), name -> Optional.ofNullable(defaults.get(name)));
+    }
+
     /** Returns all entries of the file that {@code mq.config} names, or an empty map if that setting is not given. */
     public static Map<String, String> file() {
         return new ProcessSource(System.getProperties(), System.getenv()).readFile();

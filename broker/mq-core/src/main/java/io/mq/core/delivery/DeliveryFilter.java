@@ -13,7 +13,7 @@ import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LogReader;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.segment.LogSlice;
 
 /** Decides which messages a log reader receives at a given time: those that match its filter and have not expired. */
 public final class DeliveryFilter {

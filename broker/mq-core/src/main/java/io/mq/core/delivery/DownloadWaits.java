@@ -3,7 +3,7 @@ package io.mq.core.delivery;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -34,18 +34,26 @@ public final class NioDisk implements Disk {
     /** Receives the size of each direct write. Null if direct I/O is off. */
     private final IntConsumer onDirectWrite;
 
+    private final boolean isDurable;
+
     public NioDisk() {
-        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), null);
+        this(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), null, true);
     }
 
-    private NioDisk(Set<StandardOpenOption> access, IntConsumer onDirectWrite) {
+    private NioDisk(Set<StandardOpenOption> access, IntConsumer onDirectWrite, boolean isDurable) {
         this.access = access;
         this.onDirectWrite = onDirectWrite;
+        this.isDurable = isDurable;
+    }
+
+    /** Creates a disk that skips every fsync. Use it only for files that are deleted when the process ends. */
+    public static NioDisk withoutFsync() {
+        return new NioDisk(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), null, false);
     }
 
     /** Creates a disk whose files support {@link DiskFile#openDirect} where the file system does. */
     public static NioDisk withDirectIo(IntConsumer onDirectWrite) {
-        return new NioDisk(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), onDirectWrite);
+        return new NioDisk(Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE), onDirectWrite, true);
     }
 
     private Object keyOf(Path file) {
@@ -54,7 +62,7 @@ public final class NioDisk implements Disk {
 
     /** Creates a disk that opens existing files read-only, for callers that may lack write permission. */
     public static NioDisk readOnly() {
-        return new NioDisk(Set.of(StandardOpenOption.READ), null);
+        return new NioDisk(Set.of(StandardOpenOption.READ), null, true);
     }
 
     @Override
@@ -163,7 +171,9 @@ public final class NioDisk implements Disk {
     @Override
     public void forceDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            if (isDurable) {
+                channel.force(true);
+            }
         }
     }
 
@@ -241,7 +251,9 @@ public final class NioDisk implements Disk {
         @Override
         public void force() throws IOException {
             try {
-                channel.force(false);
+                if (isDurable) {
+                    channel.force(false);
+                }
             } catch (IOException e) {
                 throw translated(path, e);
             }

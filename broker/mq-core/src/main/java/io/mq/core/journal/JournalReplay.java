@@ -189,13 +189,15 @@ public final class JournalReplay {
 
     /** Returns the next file position that holds a block's magic number and the given salt, or -1 if there is none. */
     static long nextBlockCandidate(DiskFile file, long from, long end, long salt) throws IOException {
-        ByteBuffer window = ByteBuffer.allocate(SCAN_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        byte[] bytes = new byte[SCAN_BYTES];
+        ByteBuffer window = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         for (long at = from; at + JournalBlock.HEADER_BYTES <= end; ) {
             window.clear();
             int read = file.readFully(window, at);
             int last = read - JournalBlock.HEADER_BYTES;
             for (int i = 0; i <= last; i += 8) {
-                if (JournalBlock.hasMagicAndSaltAt(window, i, salt)) {
+                // The unused part of a new file is zeros, and the magic number does not start with one.
+                if (bytes[i] != 0 && JournalBlock.hasMagicAndSaltAt(window, i, salt)) {
                     return at + i;
                 }
             }

@@ -17,15 +17,19 @@ public record DeliveryLimits(double rate, int concurrency, Optional<GroupPause> 
     private static final int LIMIT_MAX = 1_000_000;
 
     public DeliveryLimits {
+        rate = requireRate(rate);
+        Bounds.require("concurrency_limit", concurrency, 0, LIMIT_MAX);
+    }
+
+    static double requireRate(double rate) {
         if (rate != 0 && !(rate >= RATE_MIN && rate <= LIMIT_MAX)) {
             throw Bounds.invalid(
                     "rate_limit",
                     "must be from %s per second (3.6 per hour) to %d, or 0 for no limit"
                             .formatted(RATE_MIN, LIMIT_MAX));
         }
-        // A record would distinguish -0.0 from 0.0.
-        rate = Math.abs(rate);
-        Bounds.require("concurrency_limit", concurrency, 0, LIMIT_MAX);
+        // equals() would distinguish -0.0 from 0.0.
+        return Math.abs(rate);
     }
 
     /** Returns whether there is a rate limit or a concurrency limit. */
@@ -38,11 +42,11 @@ public record DeliveryLimits(double rate, int concurrency, Optional<GroupPause> 
         return pause.isEmpty() || pause.get().hasEndedAt(clock.millis()) ? Optional.empty() : pause;
     }
 
-    void pack(Packer out) {
+    public void pack(Packer out) {
         out.add(Double.doubleToLongBits(rate)).add(concurrency).addOptional(pause, present -> present.pack(out));
     }
 
-    static DeliveryLimits unpack(Unpacker in) {
+    public static DeliveryLimits unpack(Unpacker in) {
         return new DeliveryLimits(
                 Double.longBitsToDouble(in.nextLong()), in.nextInt(), in.nextOptional(() -> GroupPause.unpack(in)));
     }

@@ -1,134 +1,193 @@
 package io.mq.core.message;
 
+import io.mq.core.error.BrokerException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The settings of a consumer group. Only the kind, the filter and the pause apply to log groups.
- *
- * @param filter a message selector, or the empty string for all messages
- * @param prefetch the maximum number of unsettled messages per worker, if the worker does not specify its own limit
- */
-public record GroupSettings(
-        GroupRecord.Kind kind,
-        String filter,
-        Duration lease,
-        int prefetch,
-        RetryPolicy retries,
-        DeliveryLimits limits) {
+/** The settings of a consumer group. Immutable. {@link GroupSetting} declares the settings. */
+public final class GroupSettings {
+
     public static final int PREFETCH_MAX = 100_000;
+    public static final GroupSettings DEFAULTS = new GroupSettings(new TreeMap<>());
 
-    public static final GroupSettings DEFAULTS =
-            new GroupSettings(GroupRecord.Kind.LOG, "", Duration.ofSeconds(30), 10, RetryPolicy.DEFAULTS);
+    /** A partial update of the settings. Its values are checked when it is applied. Immutable. */
+    public static final class Change {
 
-    private static final String LIMITS_MARKER = "LIMITS";
+        public static final Change NONE = new Change(new TreeMap<>());
 
-    /** A partial update of the settings. An empty field leaves that setting unchanged. */
-    public record Change(
-            Optional<GroupRecord.Kind> kind,
-            Optional<String> filter,
-            Optional<Duration> lease,
-            Optional<Integer> prefetch,
-            Optional<Integer> maxAttempts,
-            Optional<Duration> backoff,
-            Optional<Duration> backoffMax,
-            Optional<RetryPolicy.AfterLastAttempt> afterLastAttempt,
-            Optional<Integer> brakePercent,
-            Optional<Double> rateLimit,
-            Optional<Integer> concurrencyLimit) {
+        private final SortedMap<Integer, Object> values;
+
+        private Change(SortedMap<Integer, Object> values) {
+            this.values = values;
+        }
+
+        /** @param requested returns a setting's new value, of the setting's type, or empty to leave it unchanged */
+        public static Change from(Function<GroupSetting<?>, Optional<?>> requested) {
+            SortedMap<Integer, Object> values = new TreeMap<>();
+            for (GroupSetting<?> setting : GroupSetting.all()) {
+                requested.apply(setting).ifPresent(value -> values.put(setting.tag(), setting.cast(value)));
+            }
+            return new Change(values);
+        }
+
+        public <T> Change with(GroupSetting<T> setting, T value) {
+            SortedMap<Integer, Object> copy = new TreeMap<>(values);
+            copy.put(setting.tag(), value);
+            return new Change(copy);
+        }
+
+        public Optional<String> filter() {
+            return Optional.ofNullable(GroupSetting.FILTER.cast(values.get(GroupSetting.FILTER.tag())));
+        }
 
         /** Returns whether the change includes a setting that only queue groups have. */
         public boolean isForQueues() {
-            return Stream.of(
-                            lease,
-                            prefetch,
-                            maxAttempts,
-                            backoff,
-                            backoffMax,
-                            afterLastAttempt,
-                            brakePercent,
-                            rateLimit,
-                            concurrencyLimit)
-                    .anyMatch(Optional::isPresent);
+            return settingsIn(values).anyMatch(GroupSetting::isForQueues);
         }
     }
 
-    public GroupSettings {
-        filter = Packer.asStored(filter);
-        lease = requireLease("lease", lease);
-        Bounds.require("prefetch", prefetch, 1, PREFETCH_MAX);
+    /** The checked values by tag. It holds no defaults, so that equal settings have equal maps. */
+    private final Map<Integer, Object> values;
+
+    // Built once, because each delivery reads them.
+    private final RetryPolicy retries;
+    private final DeliveryLimits limits;
+
+    private GroupSettings(SortedMap<Integer, Object> unchecked) {
+        Map<Integer, Object> checked = new HashMap<>();
+        settingsIn(unchecked).forEach(setting -> {
+            Object value = setting.checked(unchecked.get(setting.tag()));
+            if (!Objects.equals(value, setting.defaultValue())) {
+                checked.put(setting.tag(), value);
+            }
+        });
+        values = Map.copyOf(checked);
+        retries = new RetryPolicy(
+                get(GroupSetting.MAX_ATTEMPTS),
+                get(GroupSetting.BACKOFF),
+                get(GroupSetting.BACKOFF_MAX),
+                get(GroupSetting.AFTER_LAST_ATTEMPT),
+                get(GroupSetting.BRAKE_PERCENT));
+        limits = new DeliveryLimits(
+                get(GroupSetting.RATE_LIMIT),
+                get(GroupSetting.CONCURRENCY_LIMIT),
+                Optional.ofNullable(get(GroupSetting.PAUSE)));
     }
 
-    public GroupSettings(GroupRecord.Kind kind, String filter, Duration lease, int prefetch, RetryPolicy retries) {
-        this(kind, filter, lease, prefetch, retries, DeliveryLimits.NONE);
+    private static Stream<GroupSetting<?>> settingsIn(Map<Integer, Object> values) {
+        return values.keySet().stream().map(GroupSetting.FIELDS::of);
     }
 
     public static Duration requireLease(String field, Duration lease) {
         return Bounds.require(field, lease, Duration.ofMillis(100), Duration.ofHours(12), "100ms to 12h");
     }
 
+    /** Returns the group's value, or the default. */
+    public <T> T get(GroupSetting<T> setting) {
+        Object value = values.get(setting.tag());
+        return value == null ? setting.defaultValue() : setting.cast(value);
+    }
+
+    public GroupRecord.Kind kind() {
+        return get(GroupSetting.KIND);
+    }
+
+    public String filter() {
+        return get(GroupSetting.FILTER);
+    }
+
+    public Duration lease() {
+        return get(GroupSetting.LEASE);
+    }
+
+    public int prefetch() {
+        return get(GroupSetting.PREFETCH);
+    }
+
+    public RetryPolicy retries() {
+        return retries;
+    }
+
+    public DeliveryLimits limits() {
+        return limits;
+    }
+
     public boolean isQueue() {
-        return kind == GroupRecord.Kind.QUEUE;
-    }
-
-    public GroupSettings asQueue() {
-        return new GroupSettings(GroupRecord.Kind.QUEUE, filter, lease, prefetch, retries, limits);
-    }
-
-    public GroupSettings withFilter(String other) {
-        return new GroupSettings(kind, other, lease, prefetch, retries, limits);
-    }
-
-    public GroupSettings withPause(Optional<GroupPause> pause) {
-        return withLimits(new DeliveryLimits(limits.rate(), limits.concurrency(), pause));
-    }
-
-    public GroupSettings withLimits(DeliveryLimits other) {
-        return new GroupSettings(kind, filter, lease, prefetch, retries, other);
+        return kind() == GroupRecord.Kind.QUEUE;
     }
 
     public boolean hasLimits() {
         return !limits.equals(DeliveryLimits.NONE);
     }
 
-    public GroupSettings with(Change change) {
-        return new GroupSettings(
-                change.kind.orElse(kind),
-                change.filter.orElse(filter),
-                change.lease.orElse(lease),
-                change.prefetch.orElse(prefetch),
-                new RetryPolicy(
-                        change.maxAttempts.orElse(retries.maxAttempts()),
-                        change.backoff.orElse(retries.backoff()),
-                        change.backoffMax.orElse(retries.backoffMax()),
-                        change.afterLastAttempt.orElse(retries.afterLastAttempt()),
-                        change.brakePercent.orElse(retries.brakePercent())),
-                new DeliveryLimits(
-                        change.rateLimit.orElse(limits.rate()),
-                        change.concurrencyLimit.orElse(limits.concurrency()),
-                        limits.pause()));
+    /** Returns whether a setting that only queue groups have differs from its default. */
+    public boolean hasQueueSettings() {
+        return settingsIn(values).anyMatch(GroupSetting::isForQueues);
     }
 
-    /** Settings without limits have the encoding of mq 0.4.0. Others have a marker and the limits in front of it. */
+    /** Returns the highest feature level of the settings that differ from their defaults, or 0 if none does. */
+    public int level() {
+        return settingsIn(values).mapToInt(GroupSetting::level).max().orElse(0);
+    }
+
+    public GroupSettings asQueue() {
+        return with(GroupSetting.KIND, GroupRecord.Kind.QUEUE);
+    }
+
+    public GroupSettings withFilter(String other) {
+        return with(GroupSetting.FILTER, other);
+    }
+
+    public GroupSettings withPause(Optional<GroupPause> pause) {
+        return with(GroupSetting.PAUSE, pause.orElse(null));
+    }
+
+    public GroupSettings withLimits(DeliveryLimits other) {
+        return with(Change.NONE
+                .with(GroupSetting.RATE_LIMIT, other.rate())
+                .with(GroupSetting.CONCURRENCY_LIMIT, other.concurrency())
+                .with(GroupSetting.PAUSE, other.pause().orElse(null)));
+    }
+
+    public <T> GroupSettings with(GroupSetting<T> setting, T value) {
+        return with(Change.NONE.with(setting, value));
+    }
+
+    /** Returns a changed copy, or throws a {@link BrokerException} if the result is invalid. */
+    public GroupSettings with(Change change) {
+        SortedMap<Integer, Object> changed = new TreeMap<>(values);
+        changed.putAll(change.values);
+        return new GroupSettings(changed);
+    }
+
+    /** Writes the settings that differ from their defaults as tagged fields. */
     public void pack(Packer out) {
-        if (hasLimits()) {
-            limits.pack(out.add(LIMITS_MARKER));
-        }
-        retries.pack(out.add(kind.name()).add(filter).add(lease).add(prefetch));
+        GroupSetting.FIELDS.pack(out, new TreeMap<>(values));
     }
 
     public static GroupSettings unpack(Unpacker in) {
-        String first = in.nextText();
-        if (first.equals(LIMITS_MARKER)) {
-            DeliveryLimits limits = DeliveryLimits.unpack(in);
-            return unpack(in).withLimits(limits);
-        }
-        return new GroupSettings(
-                GroupRecord.Kind.valueOf(first),
-                in.nextText(),
-                in.nextDuration(),
-                in.nextInt(),
-                RetryPolicy.unpack(in));
+        return new GroupSettings(GroupSetting.FIELDS.unpack(in));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupSettings that && values.equals(that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return values.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "GroupSettings" + GroupSetting.FIELDS.describe(new TreeMap<>(values));
     }
 }

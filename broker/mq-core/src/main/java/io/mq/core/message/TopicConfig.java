@@ -1,12 +1,12 @@
 package io.mq.core.message;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.TaggedFields.Marker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -23,11 +23,6 @@ public final class TopicConfig {
 
     /** The feature level of mq 0.5, whose tagged fields are the first layout that can hold a reset. */
     private static final int RESET_LEVEL = 9;
-
-    /** Stands in a change for the value of a setting that it resets. */
-    private enum Marker {
-        RESET
-    }
 
     /** The checked values, by the tags of their settings. */
     private final SortedMap<Integer, Object> values;
@@ -123,7 +118,7 @@ public final class TopicConfig {
     /** Returns the highest feature level of the settings that are present, or 0 if there are none. */
     public int level() {
         return values.keySet().stream()
-                .map(TopicSetting::of)
+                .map(TopicSetting.FIELDS::of)
                 .mapToInt(setting -> resets(setting) ? Math.max(RESET_LEVEL, setting.level()) : setting.level())
                 .max()
                 .orElse(0);
@@ -165,7 +160,7 @@ public final class TopicConfig {
     }
 
     public TopicConfig only(Predicate<TopicSetting<?>> isKept) {
-        return edited(copy -> copy.keySet().removeIf(tag -> !isKept.test(TopicSetting.of(tag))));
+        return edited(copy -> copy.keySet().removeIf(tag -> !isKept.test(TopicSetting.FIELDS.of(tag))));
     }
 
     private TopicConfig edited(Consumer<SortedMap<Integer, Object>> edit) {
@@ -174,30 +169,13 @@ public final class TopicConfig {
         return new TopicConfig(copy);
     }
 
-    /**
-     * Writes the number of settings that are present, and then the tag and value of each, by ascending tag. A reset is the
-     * negated tag, without a value.
-     */
+    /** Writes the settings that are present as tagged fields. */
     public void pack(Packer out) {
-        out.add(values.size());
-        values.forEach((tag, value) -> {
-            if (value == Marker.RESET) {
-                out.add(-tag);
-            } else {
-                TopicSetting.of(tag).pack(out, value);
-            }
-        });
+        TopicSetting.FIELDS.pack(out, values);
     }
 
-    /** Reads tagged settings. An unknown tag is an error, because a replica that skipped it would diverge. */
     public static TopicConfig unpack(Unpacker in) {
-        SortedMap<Integer, Object> values = new TreeMap<>();
-        for (int rest = in.nextInt(); rest > 0; rest--) {
-            int tag = in.nextInt();
-            TopicSetting<?> setting = TopicSetting.of(Math.abs(tag));
-            values.put(setting.tag(), tag < 0 ? Marker.RESET : setting.unpackValue(in));
-        }
-        return new TopicConfig(values);
+        return new TopicConfig(TopicSetting.FIELDS.unpack(in));
     }
 
     @Override
@@ -212,8 +190,6 @@ public final class TopicConfig {
 
     @Override
     public String toString() {
-        StringJoiner text = new StringJoiner(", ", "TopicConfig[", "]");
-        values.forEach((tag, value) -> text.add(TopicSetting.of(tag).name() + "=" + value));
-        return text.toString();
+        return "TopicConfig" + TopicSetting.FIELDS.describe(values);
     }
 }

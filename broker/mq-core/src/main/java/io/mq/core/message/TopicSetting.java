@@ -1,12 +1,8 @@
 package io.mq.core.message;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,24 +10,14 @@ import java.util.function.UnaryOperator;
  * refused below its feature level.
  *
  * <p>A declaration gives the tag, the feature level, the name in the REST API, the encoding, the default and the check.
- * The tag identifies the setting in stored data, so it is never changed or reused.
  */
-public final class TopicSetting<T> {
+public final class TopicSetting<T> extends TaggedSetting<T> {
 
-    private record Encoding<V>(Class<V> type, BiConsumer<Packer, V> writer, Function<Unpacker, V> reader) {}
-
-    private static final Encoding<Duration> DURATION =
-            new Encoding<>(Duration.class, Packer::add, Unpacker::nextDuration);
-    private static final Encoding<Long> LONG = new Encoding<>(Long.class, Packer::add, Unpacker::nextLong);
-    private static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
-    private static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
-    private static final Encoding<String> TEXT = new Encoding<>(String.class, Packer::add, Unpacker::nextText);
-    private static final Encoding<CleanupPolicy> POLICY =
-            new Encoding<>(CleanupPolicy.class, Packer::add, in -> in.nextOf(CleanupPolicy.values()));
+    private static final Encoding<CleanupPolicy> POLICY = Encoding.ofEnum(CleanupPolicy.class);
     private static final Encoding<KafkaTopicConfig> KAFKA =
             new Encoding<>(KafkaTopicConfig.class, (out, config) -> config.pack(out), KafkaTopicConfig::unpack);
 
-    private static final Map<Integer, TopicSetting<?>> BY_TAG = new LinkedHashMap<>();
+    static final TaggedFields<TopicSetting<?>> FIELDS = new TaggedFields<>("topic");
 
     /** The minimum time that a message is kept; {@link TopicConfig#FOREVER} for no limit. */
     public static final TopicSetting<Duration> RETENTION =
@@ -126,30 +112,17 @@ public final class TopicSetting<T> {
             span -> Bounds.require(
                     "config.deduplication_window", span, Duration.ofSeconds(1), Duration.ofDays(7), "1s to 7 days"));
 
-    private final int tag;
-    private final int level;
-    private final String name;
-    private final Encoding<T> encoding;
     private final Optional<T> defaultValue;
-    private final UnaryOperator<T> check;
 
     private TopicSetting(
             int tag, int level, String name, Encoding<T> encoding, Optional<T> defaultValue, UnaryOperator<T> check) {
-        this.tag = tag;
-        this.level = level;
-        this.name = name;
-        this.encoding = encoding;
+        super(tag, level, name, encoding, check);
         this.defaultValue = defaultValue;
-        this.check = check;
     }
 
     private static <T> TopicSetting<T> declare(
             int tag, int level, String name, Encoding<T> encoding, Optional<T> defaultValue, UnaryOperator<T> check) {
-        TopicSetting<T> setting = new TopicSetting<>(tag, level, name, encoding, defaultValue, check);
-        if (BY_TAG.putIfAbsent(tag, setting) != null) {
-            throw new AssertionError("two topic settings have the tag " + tag);
-        }
-        return setting;
+        return FIELDS.declare(new TopicSetting<>(tag, level, name, encoding, defaultValue, check));
     }
 
     private static TopicSetting<Boolean> declareFlag(int tag, int level, String name) {
@@ -158,28 +131,7 @@ public final class TopicSetting<T> {
 
     /** Returns all settings, in the order of their declarations. */
     public static List<TopicSetting<?>> all() {
-        return List.copyOf(BY_TAG.values());
-    }
-
-    static TopicSetting<?> of(int tag) {
-        TopicSetting<?> setting = BY_TAG.get(tag);
-        if (setting == null) {
-            throw new IllegalArgumentException("topic setting %d is unknown to this version of mq".formatted(tag));
-        }
-        return setting;
-    }
-
-    int tag() {
-        return tag;
-    }
-
-    /** Returns the lowest feature level at which a topic may have this setting. */
-    public int level() {
-        return level;
-    }
-
-    public String name() {
-        return name;
+        return FIELDS.all();
     }
 
     /** Returns the default, which is empty if there is none or if the broker's configuration gives it. */
@@ -190,22 +142,6 @@ public final class TopicSetting<T> {
     /** Returns the topic's value or the default. Only for a setting that has a {@link #defaultValue}. */
     public T valueIn(TopicConfig config) {
         return config.get(this).orElseGet(defaultValue::orElseThrow);
-    }
-
-    T checked(T value) {
-        return check.apply(value);
-    }
-
-    T cast(Object value) {
-        return encoding.type().cast(value);
-    }
-
-    void pack(Packer out, Object value) {
-        encoding.writer().accept(out.add(tag), cast(value));
-    }
-
-    T unpackValue(Unpacker in) {
-        return encoding.reader().apply(in);
     }
 
     /** Truncates to milliseconds, as the journal does, so that the value is the same after a restart. */

@@ -6,7 +6,7 @@ import io.mq.core.message.GroupPause;
 import io.mq.core.overview.Concern.Kind;
 import io.mq.core.overview.Concern.Severity;
 import io.mq.core.overview.Concern.Subject;
-import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.admin.QueueStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

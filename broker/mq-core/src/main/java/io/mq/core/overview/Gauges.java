@@ -4,7 +4,7 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.admin.QueueStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -10,10 +10,26 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Names;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.admin.QueueOperations;
+import io.mq.core.queue.admin.QueueStatistics;
+import io.mq.core.queue.context.DamageReport;
+import io.mq.core.queue.context.Intake;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.context.QueueHost;
+import io.mq.core.queue.context.StateMemory;
+import io.mq.core.queue.context.StoredRecords;
+import io.mq.core.queue.lease.Dispatchers;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.Membership;
+import io.mq.core.queue.lease.Poll;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.lease.Worker;
+import io.mq.core.queue.maintenance.Purges;
+import io.mq.core.queue.maintenance.QueueMaintenance;
+import io.mq.core.queue.settle.Settlement;
+import io.mq.core.queue.settle.Settler;
 import io.mq.core.state.StateView;
 import java.time.Duration;
 import java.util.List;
@@ -257,32 +273,5 @@ public final class Queues {
                 ? List.of(
                         "the unsettled and dead messages of queue groups have reached mq.queues.state-bytes-max; settle, redrive or skip some messages, or raise the limit")
                 : List.of();
-    }
-
-    /**
-     * Returns the settings of a queue group.
-     *
-     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#WRONG_ACK_MODE} for a log group
-     */
-    public static GroupSettings requireQueue(StateView state, String group) {
-        GroupSettings settings = state.settings(group);
-        if (!settings.isQueue()) {
-            throw state.hasGroup(group)
-                    ? logGroup(group)
-                    : BrokerException.of(
-                            Reason.GROUP_NOT_FOUND,
-                            "queue group '%s' does not exist; its first receive creates it"
-                                    .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
-                            Map.of("consumer_group", group));
-        }
-        return settings;
-    }
-
-    public static BrokerException logGroup(String group) {
-        return BrokerException.of(
-                Reason.WRONG_ACK_MODE,
-                "consumer group '%s' is a log group; use another group, or set its ack_mode to QUEUE while it has no members"
-                        .formatted(group),
-                Map.of("consumer_group", group));
     }
 }

@@ -1,5 +1,6 @@
 /**
- * Queue groups: leasing, settling, dead-lettering, redriving and explaining individual messages. This package also
- * appends scheduled messages to their topics when they are due.
+ * Queue groups, which lease and settle individual messages. {@link io.mq.core.queue.Queues} is the entry point. From
+ * the bottom up, the sub-packages are {@code context}, {@code settle}, {@code priority}, {@code lease},
+ * {@code maintenance} and {@code admin}.
  */
 package io.mq.core.queue;

@@ -4,10 +4,10 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
-import io.mq.core.storage.LogCursor;
-import io.mq.core.storage.LogSlice;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.mq.core.read;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.storage.OffsetOutOfRangeException;
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.NoSuchElementException;

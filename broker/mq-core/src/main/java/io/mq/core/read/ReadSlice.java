@@ -1,7 +1,7 @@
 package io.mq.core.read;
 
-import io.mq.core.storage.LogCursor;
-import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 
 /** The batches of one read. The first batch may begin before the requested offset. Empty at the end of the log. */
 public final class ReadSlice {

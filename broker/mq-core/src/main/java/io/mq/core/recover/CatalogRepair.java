@@ -19,7 +19,7 @@ import io.mq.core.offline.OfflineContext;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

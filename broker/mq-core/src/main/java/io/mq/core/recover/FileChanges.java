@@ -2,9 +2,9 @@ package io.mq.core.recover;
 
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.storage.DataDirectory;
-import io.mq.core.storage.SegmentVersion;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.DataDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.offline.StoredImages;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

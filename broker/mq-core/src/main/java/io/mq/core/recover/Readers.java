@@ -5,7 +5,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.journal.JournalSalvage;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

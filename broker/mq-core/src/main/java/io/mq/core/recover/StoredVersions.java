@@ -1,7 +1,7 @@
 package io.mq.core.recover;
 
 import io.mq.core.file.Disk;
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

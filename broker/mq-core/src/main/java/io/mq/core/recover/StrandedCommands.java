@@ -188,6 +188,7 @@ final class StrandedCommands {
                 .map(log -> Math.min(offset, log.state().end() - log.fromJournal()));
     }
 
+    /** Uses the oldest layout, because the command that raised the feature level may be lost. */
     private void configure(ConfigureGroupCommand configure) {
         apply(new ConfigureGroupCommand(
                 configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));

@@ -12,7 +12,7 @@ import io.mq.core.read.BatchRecords;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

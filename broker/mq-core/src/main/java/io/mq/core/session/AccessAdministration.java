@@ -18,6 +18,8 @@ import io.mq.core.broker.AccessEntries;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.session.auth.Identity;
+import io.mq.core.session.auth.PasswordChecks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

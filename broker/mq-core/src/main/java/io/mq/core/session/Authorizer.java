@@ -13,6 +13,7 @@ import io.mq.core.broker.connection.Ownership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
+import io.mq.core.session.auth.Identity;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

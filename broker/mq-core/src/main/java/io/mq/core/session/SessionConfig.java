@@ -4,6 +4,7 @@ import io.mq.core.access.SignIn;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.TrustedProxies;
+import io.mq.core.session.auth.CertificateUsers;
 
 /** The authentication settings of a node. */
 public record SessionConfig(SignIn signIn, CertificateUsers certificateUsers, TrustedProxies proxies) {

@@ -37,7 +37,7 @@ import io.mq.core.state.topic.Placements;
 import io.mq.core.state.transaction.Transactions;
 import io.mq.core.state.transaction.Transactors;
 import io.mq.core.storage.LogStorage;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

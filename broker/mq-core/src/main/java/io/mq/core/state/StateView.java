@@ -7,6 +7,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -204,6 +205,33 @@ public final class StateView {
 
     public GroupSettings settings(String group) {
         return records.settings(group).orElse(GroupSettings.DEFAULTS);
+    }
+
+    /**
+     * Returns the settings of a queue group.
+     *
+     * @throws BrokerException {@link Reason#GROUP_NOT_FOUND}, or {@link Reason#WRONG_ACK_MODE} for a log group
+     */
+    public GroupSettings requireQueue(String group) {
+        GroupSettings settings = settings(group);
+        if (!settings.isQueue()) {
+            throw hasGroup(group)
+                    ? logGroup(group)
+                    : BrokerException.of(
+                            Reason.GROUP_NOT_FOUND,
+                            "queue group '%s' does not exist; its first receive creates it"
+                                    .formatted(Names.requireValid("consumer_group", group, Names.CHARS_MAX)),
+                            Map.of("consumer_group", group));
+        }
+        return settings;
+    }
+
+    public static BrokerException logGroup(String group) {
+        return BrokerException.of(
+                Reason.WRONG_ACK_MODE,
+                "consumer group '%s' is a log group; use another group, or set its ack_mode to QUEUE while it has no members"
+                        .formatted(group),
+                Map.of("consumer_group", group));
     }
 
     public Optional<GroupRecord> groupRecord(String group) {

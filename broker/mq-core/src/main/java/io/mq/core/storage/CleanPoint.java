@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.storage.directory.Watermark;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -2,6 +2,10 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.memory.ReadPool;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.LogSlice;
+import io.mq.core.storage.segment.SegmentGoneException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

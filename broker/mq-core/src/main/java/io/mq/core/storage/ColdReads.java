@@ -2,6 +2,10 @@ package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.cache.SegmentCache;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -12,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads the segments of one log that are only in the object store, through the {@link SegmentCache}. Reads throw
- * {@link SegmentNotCachedException} instead of waiting for a download. Thread-safe.
+ * {@code SegmentNotCachedException} instead of waiting for a download. Thread-safe.
  */
 final class ColdReads {
 

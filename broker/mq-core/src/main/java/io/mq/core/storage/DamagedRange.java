@@ -8,7 +8,7 @@ package io.mq.core.storage;
  */
 public record DamagedRange(long from, long toExclusive, int position, int positionMax) {
 
-    boolean contains(long offset) {
+    public boolean contains(long offset) {
         return from <= offset && offset < toExclusive;
     }
 

@@ -1,8 +1,9 @@
 package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A local segment that was reported as corrupt, truncated or missing. A repair calls {@link #survey}, then
- * {@link #patch} for each copy, and finally {@link #resolved} or {@link #unresolved}.
+ * A local segment that was reported as corrupt, truncated or missing. This class holds what is known about the damage.
+ * {@code SegmentRepair} repairs it, and each attempt ends with {@link #resolved} or {@link #unresolved}.
  *
  * <p>Only one thread may repair. Any thread may read the state.
  */
@@ -30,24 +31,10 @@ public final class DamagedSegment {
     /** The ranges that the last complete search has left. */
     private volatile List<DamagedRange> lost = List.of();
 
-    /** Another copy of the file, which may be opened several times. */
+    /** Reads the whole file. */
     @FunctionalInterface
-    public interface Copy {
-        InputStream open() throws IOException;
-    }
-
-    /** The same log on a replica that has compacted it differently. */
-    @FunctionalInterface
-    public interface OtherVersion {
-        /** Opens the batches from the one that contains an offset to the end of its segment. They may be empty. */
-        InputStream openAt(long offset) throws IOException;
-    }
-
-    /** A copy could be read, but it is damaged too. */
-    public static final class DamagedCopyException extends IOException {
-        DamagedCopyException(String message) {
-            super(message);
-        }
+    public interface Survey {
+        List<DamagedRange> findDamage() throws IOException;
     }
 
     DamagedSegment(SegmentLog log, LogSegment segment, IOException cause) {
@@ -62,7 +49,7 @@ public final class DamagedSegment {
         return log;
     }
 
-    LogSegment segment() {
+    public LogSegment segment() {
         return segment;
     }
 
@@ -120,16 +107,14 @@ public final class DamagedSegment {
                 0, segment.size() - (log.disk().exists(file()) ? log.disk().size(file()) : 0));
     }
 
-    /** Recreates the file if it is missing, and finds its damaged ranges. */
-    public void survey(BatchEncryption encryption) throws IOException {
+    /** Recreates the file if it is missing, and records the damaged ranges that a survey finds in it. */
+    public void update(Survey survey) throws IOException {
         List<DamagedRange> before = ranges;
         log.storage().damaged().whileOpen(() -> {
             SegmentRescue.run(log, segment);
             // A replica may apply this segment's upload only after the check at startup.
             log.damage().checkFirstUntiered();
-            try (OpenFiles.Lease lease = log.storage().files().acquire(file())) {
-                ranges = List.copyOf(new SegmentSurvey(log, segment, lease.file(), encryption).run());
-            }
+            ranges = List.copyOf(survey.findDamage());
         });
         if (!ranges().equals(before)) {
             // The survey may have found the sound batches after a hole.
@@ -137,45 +122,9 @@ public final class DamagedSegment {
         }
     }
 
-    /** Repairs what it can from a copy of the file, fsyncs the result, and verifies it with a new survey. */
-    public void patch(Copy copy, BatchEncryption encryption) throws IOException {
-        SegmentPatch patch = new SegmentPatch(log, segment, encryption);
-        List<DamagedRange> before = ranges();
-        try (CopyReader reader = new CopyReader(copy, baseOffset())) {
-            patch.apply(before, reader);
-        } finally {
-            if (patch.hasWritten()) {
-                log.storage().damaged().whileOpen(segment::forceFile);
-                survey(encryption);
-                log.damage().countRepair();
-            }
-        }
-        if (patch.hasWritten() && ranges().equals(before)) {
-            // The copy may be sound, so the messages must not count as lost.
-            throw new IOException("the batches are still unreadable after their repair; check this node's disk");
-        }
-    }
-
-    /** Returns whether a {@link #rebuild} is needed for retained offsets, and no replay writes to the segment. */
+    /** Returns whether a rebuild is needed for retained offsets, and no replay writes to the segment. */
     public boolean mayRebuild() {
         return log.isComplete(segment) && !retainedRanges().isEmpty();
-    }
-
-    /**
-     * Writes a replacement that has another replica's batches for all damaged offsets. The caller must close it.
-     *
-     * @param other must have no value that a tombstone deletes which this replica may have removed
-     */
-    public SegmentRewrite rebuild(OtherVersion other, BatchEncryption encryption, boolean isEncrypted)
-            throws IOException {
-        // An unreachable replica must not cost a copy of the sound batches at every attempt.
-        long first = Math.max(log.start(), retainedRanges().get(0).from());
-        try (InputStream probe = other.openAt(first)) {
-            if (probe.read() < 0) {
-                throw new DamagedCopyException("the copy ends at offset " + first);
-            }
-        }
-        return new SegmentRebuild(log, segment, encryption, isEncrypted).run(ranges(), other);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.storage.segment.LogSegment;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ public final class DamagedSegments {
     }
 
     /** Runs a step of a repair. A download can outlast the shard, whose files must then stay untouched. */
-    synchronized void whileOpen(Action step) throws IOException {
+    public synchronized void whileOpen(Action step) throws IOException {
         if (isClosed) {
             throw new IOException("the node is stopping");
         }

@@ -1,5 +1,6 @@
 package io.mq.core.storage;
 
+import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;
 
 /** A segment that is not tiered, as retention sees it. */

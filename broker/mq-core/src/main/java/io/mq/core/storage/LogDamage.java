@@ -2,6 +2,9 @@ package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.OpenFiles;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -63,7 +66,7 @@ public final class LogDamage {
         return isLocal;
     }
 
-    void report(LogSegment segment, IOException cause) {
+    public void report(LogSegment segment, IOException cause) {
         if (segments.isPresent(segment) && segments.isCurrent(segment)) {
             storage.damaged().add(log, segment, cause);
         }
@@ -143,7 +146,7 @@ public final class LogDamage {
         return repairs.get();
     }
 
-    void countRepair() {
+    public void countRepair() {
         repairs.incrementAndGet();
     }
 
@@ -193,13 +196,13 @@ public final class LogDamage {
     }
 
     /** Returns whether retained records are missing after a complete segment whose batches end at an offset. */
-    boolean lacksOffsetsAfter(LogSegment segment, long lastEnd) {
+    public boolean lacksOffsetsAfter(LogSegment segment, long lastEnd) {
         long wanted = tier.skipGap(Math.max(lastEnd, log.start()));
         return wanted < log.endOf(segment) && cold.find(wanted, segment).isEmpty();
     }
 
     /** Excludes side logs, because a recovery does not declare the gaps that it leaves in them. */
-    boolean hasKnownEnd(LogSegment segment) {
+    public boolean hasKnownEnd(LogSegment segment) {
         return log.isComplete(segment)
                 && !segment.file().getParent().getFileName().toString().contains(".");
     }

@@ -2,6 +2,9 @@ package io.mq.core.storage;
 
 import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
+import io.mq.core.storage.cache.SegmentCache;
+import io.mq.core.storage.cache.TailCache;
+import io.mq.core.storage.segment.OpenFiles;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -2,6 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ public final class LogTier {
     }
 
     /** Returns where the batches of a segment end: at the next segment's base offset, or at a gap before that. */
-    long endBeforeGap(long baseOffset, long nextBaseOffset) {
+    public long endBeforeGap(long baseOffset, long nextBaseOffset) {
         Long gap = gaps.higherKey(baseOffset);
         return gap == null ? nextBaseOffset : Math.min(nextBaseOffset, gap);
     }

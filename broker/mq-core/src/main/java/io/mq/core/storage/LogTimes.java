@@ -1,6 +1,8 @@
 package io.mq.core.storage;
 
 import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;

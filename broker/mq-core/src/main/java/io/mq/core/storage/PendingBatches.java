@@ -2,6 +2,9 @@ package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.file.DirectWriter;
+import io.mq.core.storage.cache.LogTail;
+import io.mq.core.storage.cache.TailCache;
+import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.mq.core.storage;
 
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.SegmentGoneException;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.file.Path;

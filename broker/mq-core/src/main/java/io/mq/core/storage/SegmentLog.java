@@ -7,6 +7,11 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.storage.cache.LogTail;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.LogSlice;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -459,7 +464,7 @@ public final class SegmentLog {
         }
     }
 
-    static CorruptFileException notFound(LogSegment segment, long offset) {
+    public static CorruptFileException notFound(LogSegment segment, long offset) {
         return new CorruptFileException(
                 segment.file(), segment.size(), "offset %d expected in this segment, not found".formatted(offset));
     }
@@ -488,7 +493,7 @@ public final class SegmentLog {
     }
 
     /** Returns the offset up to which readers look for records in a segment. */
-    long endOf(LogSegment segment) {
+    public long endOf(LogSegment segment) {
         long visibleEnd = end;
         long next = segments.after(segment).map(LogSegment::baseOffset).orElse(visibleEnd);
         return tier.findRow(segment.baseOffset())
@@ -553,7 +558,7 @@ public final class SegmentLog {
     }
 
     /** Returns whether a segment precedes the last checkpoint's active segment, so that no replay writes to it. */
-    boolean isComplete(LogSegment segment) {
+    public boolean isComplete(LogSegment segment) {
         return segment.baseOffset() < checkpointed.activeBase();
     }
 
@@ -561,11 +566,11 @@ public final class SegmentLog {
         return segments.isCurrent(segment);
     }
 
-    void change(LogSegment segment, Action change) throws IOException {
+    public void change(LogSegment segment, Action change) throws IOException {
         segments.change(segment, change);
     }
 
-    LogStorage storage() {
+    public LogStorage storage() {
         return storage;
     }
 
@@ -578,7 +583,7 @@ public final class SegmentLog {
         return segments.unlessDeleted(change);
     }
 
-    Disk disk() {
+    public Disk disk() {
         return storage.disk();
     }
 
@@ -587,7 +592,7 @@ public final class SegmentLog {
         return cleanPoint.offset();
     }
 
-    void lowerCleanPoint(long offset) throws IOException {
+    public void lowerCleanPoint(long offset) throws IOException {
         cleanPoint.lowerTo(offset);
     }
 
@@ -619,12 +624,12 @@ public final class SegmentLog {
         return cleanPoint.beginPass();
     }
 
-    LogSegment segmentFor(long offset) {
+    public LogSegment segmentFor(long offset) {
         return segments.segmentFor(offset);
     }
 
     /** Returns the local segments, oldest first. */
-    LogSegment[] segments() {
+    public LogSegment[] segments() {
         return segments.all();
     }
 

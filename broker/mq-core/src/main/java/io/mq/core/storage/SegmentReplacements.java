@@ -1,5 +1,8 @@
 package io.mq.core.storage;
 
+import io.mq.core.storage.cache.LogTail;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.mq.core.storage;
 
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.OpenFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

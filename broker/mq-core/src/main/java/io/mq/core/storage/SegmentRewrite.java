@@ -6,6 +6,9 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.Sha256;
+import io.mq.core.storage.segment.BatchScanner;
+import io.mq.core.storage.segment.LogSegment;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +52,7 @@ public final class SegmentRewrite implements Closeable {
 
     /** Runs just before the replacement, and can refuse it. */
     @FunctionalInterface
-    interface Precondition {
+    public interface Precondition {
         boolean tryEstablish() throws IOException;
     }
 
@@ -68,7 +71,7 @@ public final class SegmentRewrite implements Closeable {
         return new SegmentRewrite(log, List.of(segment), Optional.empty()).create();
     }
 
-    static SegmentRewrite cleaned(
+    public static SegmentRewrite cleaned(
             SegmentLog log, List<LogSegment> inputs, long endOffset, boolean isEncrypted, Precondition precondition)
             throws IOException {
         return new SegmentRewrite(log, inputs, Optional.of(new Cleaning(endOffset, isEncrypted, precondition)))

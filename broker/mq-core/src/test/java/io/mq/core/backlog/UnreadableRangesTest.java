@@ -1,6 +1,7 @@
 package io.mq.core.backlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
@@ -41,8 +42,8 @@ class UnreadableRangesTest {
     }
 
     private void settle(long offset, long end, SettlementAction action) {
-        backlog.settle(
-                new SettleCommand(QUEUE, 0, RetryPolicy.DEFAULTS, List.of(new MessageSettlement(offset, end, action))));
+        backlog.settle(new SettleCommand(
+                QUEUE, 0, RetryPolicy.DEFAULTS, List.of(MessageSettlement.ofRange(offset, end, action))));
     }
 
     private static List<String> ranges(Backlog of) {
@@ -115,5 +116,15 @@ class UnreadableRangesTest {
         assertThat(backlog.total(DeliveryState.REMOVED)).isEqualTo(20);
         settle(25, SettlementAction.SKIP);
         assertThat(backlog.total(DeliveryState.SKIPPED)).isEqualTo(80);
+    }
+
+    @Test
+    void leaseAndEndOffsetCannotBeConfused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new MessageSettlement(0, 10, SettlementAction.SKIP))
+                .withMessage("SKIP takes no lease");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MessageSettlement.ofRange(0, 10, SettlementAction.ACK))
+                .withMessage("ACK takes no end offset");
     }
 }

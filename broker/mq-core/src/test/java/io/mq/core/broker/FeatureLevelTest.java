@@ -12,13 +12,17 @@ import io.mq.core.broker.connection.Destinations;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.GroupChange;
+import io.mq.core.message.Packer;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
-import io.mq.core.queue.Selection;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.simulation.TrustedUser;
+import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -26,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,6 +194,34 @@ class FeatureLevelTest {
                         .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED)));
         broker.cluster().upgrade().join();
         calls.forEach(call -> call.get().join());
+    }
+
+    @Test
+    void groupSettingsKeepTheReleasedLayoutsUntilTheUpgrade() throws IOException {
+        storeDataOfLevel(FeatureLevels.RELEASE_0_5);
+        fixture.start();
+        String plain = "0a515545554500e0d403140ad00fc0cf2400a001";
+
+        assertThat(rowAfterLimiting(0)).isEqualTo(plain);
+        assertThat(rowAfterLimiting(3)).isEqualTo("0c4c494d495453000600" + plain);
+
+        fixture.broker().cluster().upgrade().join();
+
+        assertThat(rowAfterLimiting(4)).isEqualTo("000402021608");
+        assertThat(rowAfterLimiting(0)).isEqualTo("00020202");
+    }
+
+    /** Sets a group's concurrency limit, restarts, and returns the bytes of the group's settings in the checkpoint. */
+    private String rowAfterLimiting(int concurrency) throws IOException {
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter("g", new GroupChange().limits(0, concurrency).build())
+                .join();
+        fixture.restart();
+        StoredGroupSettings row =
+                fixture.store().load().rows(GroupRecords.SETTINGS).get("g");
+        return HexFormat.of().formatHex(Packer.pack(row::pack).array());
     }
 
     private void startWithDataOfTheFirstLevel() throws IOException {

@@ -7,7 +7,7 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.FileJournal;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

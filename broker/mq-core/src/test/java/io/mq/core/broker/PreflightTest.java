@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,7 @@ import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.mq.core.error.StartupException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;
@@ -32,7 +34,7 @@ class PreflightTest {
     void requiresExactlyTwoFreeClusterPorts() {
         // The OS assigns a port N, and the test needs N - 1 and N - 2 to be free. Retry if another process is using
         // either port.
-        await().ignoreExceptions().untilAsserted(() -> {
+        await().ignoreExceptionsMatching(type(StartupException.class)).untilAsserted(() -> {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 int port = taken.getLocalPort();
                 Preflight.requireClusterPortsFree(new HostAndPort(HOST, port - 2));

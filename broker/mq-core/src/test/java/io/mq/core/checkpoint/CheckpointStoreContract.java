@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
@@ -267,7 +268,12 @@ public abstract class CheckpointStoreContract {
                         Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))))
                 .with(
                         GroupRecords.SETTINGS,
-                        Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
+                        Map.of(
+                                "g",
+                                new StoredGroupSettings(
+                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
+                                "tagged",
+                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
                 .with(
                         Catalog.LIFETIMES,
                         Map.of(

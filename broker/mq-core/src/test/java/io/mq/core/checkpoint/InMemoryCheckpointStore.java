@@ -1,18 +1,13 @@
 package io.mq.core.checkpoint;
 
-import io.mq.core.state.StateTables;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.state.table.StateTable;
-import io.mq.core.state.table.TableDelta;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 
-/** A checkpoint store that keeps the checkpoint in a field instead of on disk. */
+/** A {@link HeapCheckpointStore} whose saves can fail. */
 public final class InMemoryCheckpointStore implements CheckpointStore {
 
-    private volatile StateImage saved;
+    private final HeapCheckpointStore store;
     private volatile IOException failure;
 
     public InMemoryCheckpointStore() {
@@ -21,7 +16,7 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
 
     /** Creates a store with the given content, which simulates the same disk after a restart. */
     public InMemoryCheckpointStore(StateImage saved) {
-        this.saved = saved;
+        this.store = new HeapCheckpointStore(saved);
     }
 
     /** Makes later saves fail with the given exception, or succeed again if it is null. */
@@ -31,7 +26,7 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
 
     @Override
     public StateImage load() {
-        return saved;
+        return store.load();
     }
 
     @Override
@@ -39,19 +34,7 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
         if (failure != null) {
             throw failure;
         }
-        StateImage next = new StateImage(delta.applied(), delta.nextTopicId());
-        for (StateTable<?, ?> table : StateTables.ALL) {
-            next = withChanged(next, delta, table);
-        }
-        saved = next;
-    }
-
-    private <K, V> StateImage withChanged(StateImage next, StateDelta delta, StateTable<K, V> table) {
-        TableDelta<K, V> changes = delta.of(table);
-        Map<K, V> rows = new HashMap<>(saved.rows(table));
-        rows.keySet().removeAll(changes.removed());
-        rows.putAll(changes.put());
-        return next.with(table, rows);
+        store.save(delta);
     }
 
     @Override
@@ -59,7 +42,7 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
         if (failure != null) {
             throw failure;
         }
-        saved = image;
+        store.replace(image);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.mq.core.checkpoint;
 
 import io.mq.core.broker.shard.ShardDataFixture;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

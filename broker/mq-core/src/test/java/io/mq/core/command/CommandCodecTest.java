@@ -183,7 +183,8 @@ class CommandCodecTest {
         "5, 42 43 44",
         "6, 50 51 52 53 54 55 56 57 58 60 61 62",
         "7, ''",
-        "8, 22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114"
+        "8, 22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114",
+        "9, 63 64 65 66 67 68 115 116 117 120 121 122 123 125 126"
     })
     void releasedFeatureLevelsAreClosed(int level, String numbers) {
         assertThat(Stream.of(CommandType.values())
@@ -239,7 +240,7 @@ class CommandCodecTest {
                         new QueueId("g", PARTITION),
                         64,
                         RetryPolicy.DEFAULTS,
-                        List.of(new SettleCommand.MessageSettlement(3, -1, SettleCommand.SettlementAction.SKIP))),
+                        List.of(SettleCommand.MessageSettlement.ofRange(3, -1, SettleCommand.SettlementAction.SKIP))),
                 "34 0267 0e04 8001 0a d00f c0cf24 00 a001 02 06 01 14 00 00");
         assertBytes(new RaiseLevelCommand(2), "13 02000000");
         assertBytes(

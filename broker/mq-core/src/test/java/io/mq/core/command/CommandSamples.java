@@ -69,6 +69,7 @@ import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -92,7 +93,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** One command of each type. Its fields have distinct values, so that swapping two of them changes the bytes. */
-final class CommandSamples {
+public final class CommandSamples {
 
     private static final PartitionId PARTITION = new PartitionId(7, 2);
     private static final PartitionId SIDE = PARTITION.side(SideLogKind.HOUR);
@@ -125,6 +126,19 @@ final class CommandSamples {
             5,
             BATCH,
             DeduplicationId.parse("id", "order-1").map(id -> new DeduplicationId.Windowed(id, 300_000)));
+
+    /** Every group setting of mq 0.5.0, at a value that is not its default. */
+    public static final GroupSettings GROUP_SETTINGS = GroupSettings.DEFAULTS
+            .asQueue()
+            .withFilter("a = 1")
+            .with(GroupSetting.LEASE, Duration.ofMillis(100))
+            .with(GroupSetting.PREFETCH, 2)
+            .with(GroupSetting.MAX_ATTEMPTS, RetryPolicy.UNLIMITED)
+            .with(GroupSetting.BACKOFF, Duration.ofMillis(3))
+            .with(GroupSetting.BACKOFF_MAX, Duration.ofMillis(4))
+            .with(GroupSetting.AFTER_LAST_ATTEMPT, RetryPolicy.AfterLastAttempt.PARK_KEY)
+            .with(GroupSetting.BRAKE_PERCENT, 5)
+            .withLimits(new DeliveryLimits(0.5, 6, Optional.of(new GroupPause(TIME, Optional.empty()))));
 
     private CommandSamples() {}
 
@@ -232,6 +246,8 @@ final class CommandSamples {
                                         3,
                                         Optional.of(GroupPause.starting(NOW, Optional.of(Duration.ofMinutes(1)))))),
                         NOW);
+            case CONFIGURE_TAGGED_GROUP ->
+                new ConfigureGroupCommand("g", Optional.of(GroupSettings.DEFAULTS), GROUP_SETTINGS, NOW, true);
             case SCHEDULE -> new ScheduleCommand(SIDE, NOW, BATCH);
             case STORE_DUE_TIMES -> new StoreDueTimesCommand(SIDE, 3, BATCH);
             case UNSCHEDULE ->

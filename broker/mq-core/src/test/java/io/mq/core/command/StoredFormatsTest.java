@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.RecordBatch;
 import io.mq.core.GoldenFiles;
 import io.mq.core.command.codec.CommandCodec;
+import io.mq.core.message.GroupSetting;
+import io.mq.core.message.TaggedSetting;
+import io.mq.core.message.TopicSetting;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -56,6 +60,16 @@ class StoredFormatsTest {
 
             assertThat(constants).as("%s in golden/enums.properties", name).isEqualTo(ENUMS.getProperty(name));
         }
+    }
+
+    @Test
+    void enumsOfSettingsArePinned() {
+        List<String> stored = Stream.<TaggedSetting<?>>concat(TopicSetting.all().stream(), GroupSetting.all().stream())
+                .filter(setting -> setting.type().isEnum())
+                .map(setting -> setting.type().getName().replace("io.mq.", ""))
+                .toList();
+
+        assertThat(ENUMS.stringPropertyNames()).as("golden/enums.properties").containsAll(stored);
     }
 
     private static String encoded(Command<?> command) {

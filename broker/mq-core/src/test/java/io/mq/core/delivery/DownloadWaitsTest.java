@@ -3,7 +3,7 @@ package io.mq.core.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.core.storage.SegmentNotCachedException;
+import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.storage.StartBlocker;
+import io.mq.core.storage.directory.StartBlocker;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,6 +1,7 @@
 package io.mq.core.offline;
 
 import static io.mq.batch.Records.record;
+import static io.mq.core.error.ExpectedErrors.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,15 +16,16 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.error.Reason;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.queue.LeasedBatch;
-import io.mq.core.queue.LeasedMessage;
-import io.mq.core.queue.Settlement;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.settle.Settlement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -107,7 +109,7 @@ final class SampleSnapshot {
         process(node, "done", Settlement.Action.ACK);
         process(node, "dead", Settlement.Action.REJECT);
         await().atMost(SOON)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(reason(Reason.TOPIC_NOT_FOUND))
                 .until(() -> node.fetch("jobs.dlq", 0, 0).size() == 1);
         node.publish("jobs", "ready");
     }

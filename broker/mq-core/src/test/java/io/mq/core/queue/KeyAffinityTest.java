@@ -5,7 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.queue.Settlement.Action;
+import io.mq.core.queue.lease.KeyOwners;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Membership;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.queue.lease.Worker;
+import io.mq.core.queue.settle.Settlement.Action;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

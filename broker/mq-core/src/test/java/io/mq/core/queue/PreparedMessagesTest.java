@@ -10,6 +10,7 @@ import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.overview.Stall;
+import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.transaction.Transactions;
 import io.mq.core.state.transaction.Transactors;

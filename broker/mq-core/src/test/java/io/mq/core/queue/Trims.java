@@ -2,6 +2,8 @@ package io.mq.core.queue;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.queue.maintenance.Purged;
 import java.util.Optional;
 import java.util.OptionalInt;
 

@@ -6,6 +6,7 @@ import io.mq.core.broker.client.ClientCall;
 import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.client.FlowDescription;
 import io.mq.core.error.Reason;
+import io.mq.core.session.auth.Credentials;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -13,6 +13,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Due;
 import io.mq.core.message.GroupChange;
+import io.mq.core.session.auth.Credentials;
 import java.text.Normalizer;
 import java.time.Duration;
 import java.util.List;

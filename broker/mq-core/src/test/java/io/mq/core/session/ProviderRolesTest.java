@@ -9,6 +9,8 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Reason;
+import io.mq.core.session.auth.Credentials;
+import io.mq.core.session.auth.Identity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

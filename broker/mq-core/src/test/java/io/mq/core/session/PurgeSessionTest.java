@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
-import io.mq.core.queue.PurgeOptions;
-import io.mq.core.queue.Purged;
 import io.mq.core.queue.Trims;
+import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.queue.maintenance.Purged;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

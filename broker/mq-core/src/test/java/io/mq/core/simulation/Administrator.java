@@ -17,7 +17,7 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
-import io.mq.core.queue.PurgeOptions;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.TopicRules;

@@ -15,7 +15,7 @@ import io.mq.core.journal.RaftLog;
 import io.mq.core.journal.SimulatedRaftLog;
 import io.mq.core.overview.NodeReport;
 import io.mq.core.simulation.runtime.Scheduler;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

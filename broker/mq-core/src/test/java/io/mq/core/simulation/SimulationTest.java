@@ -19,6 +19,9 @@ class SimulationTest {
 
     /** The layouts that a node writes only at old feature levels, or not at all. */
     private static final Set<CommandType> OBSOLETE = EnumSet.of(
+            CommandType.CONFIGURE_GROUP,
+            CommandType.CONFIGURE_STRICT_GROUP,
+            CommandType.CONFIGURE_LIMITED_GROUP,
             CommandType.CREATE_TOPIC_1,
             CommandType.CREATE_TOPIC,
             CommandType.CREATE_TOPIC_IN_SHARDS,

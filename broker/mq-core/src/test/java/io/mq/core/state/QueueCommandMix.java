@@ -73,7 +73,8 @@ public final class QueueCommandMix {
                                 .withFilter(
                                         List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset))
                                 .withLimits(new DeliveryLimits(0, offset == 3 ? 2 : 0, Optional.empty())),
-                        now),
+                        now,
+                        offset == 2),
                 new LeaseCommand(
                         queue,
                         now,
@@ -94,15 +95,7 @@ public final class QueueCommandMix {
                                                         new Choice(5, 2),
                                                         new Choice(offset, 0))))),
                 new SettleCommand(
-                        queue,
-                        now,
-                        RETRIES,
-                        List.of(new MessageSettlement(
-                                offset,
-                                Long.MIN_VALUE,
-                                any(random, SettlementAction.values()),
-                                Optional.of(Duration.ofSeconds(offset)).filter(any -> offset > 0),
-                                "日本"))),
+                        queue, now, RETRIES, List.of(settlement(offset, any(random, SettlementAction.values())))),
                 new CopyMessagesCommand(
                         queue,
                         any(random, Purpose.values()),
@@ -136,5 +129,15 @@ public final class QueueCommandMix {
 
     private static <T> T any(Random random, T[] all) {
         return all[random.nextInt(all.length)];
+    }
+
+    private static MessageSettlement settlement(long offset, SettlementAction action) {
+        return new MessageSettlement(
+                offset,
+                action.dropsRanges() ? 0 : Long.MIN_VALUE,
+                action.dropsRanges() ? Long.MIN_VALUE : 0,
+                action,
+                Optional.of(Duration.ofSeconds(offset)).filter(any -> offset > 0),
+                "日本");
     }
 }

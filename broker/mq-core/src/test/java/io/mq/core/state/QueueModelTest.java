@@ -267,14 +267,15 @@ class QueueModelTest {
         private void settle(MessageSettlement token, SettlementAction action) {
             Optional<Duration> delay = Optional.of(Duration.ofMillis(1 + random.nextInt(200)));
             int number = (int) token.offset() - FIRST;
+            long leaseId = action.dropsRanges() ? 0 : token.leaseId();
             var answer = commit(new SettleCommand(
                             QUEUE,
                             now,
                             retries,
-                            List.of(new MessageSettlement(token.offset(), token.leaseId(), action, delay, "why"))))
+                            List.of(new MessageSettlement(token.offset(), leaseId, action, delay, "why"))))
                     .get(0);
 
-            boolean applies = model.settle(new MessageSettlement(number, token.leaseId(), action, delay, ""), now);
+            boolean applies = model.settle(new MessageSettlement(number, leaseId, action, delay, ""), now);
             assertThat(answer)
                     .as("%s of %s", action, token)
                     .isEqualTo(applies ? Optional.of(model.state(number)) : Optional.empty());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
@@ -186,7 +187,12 @@ class StateImageCodecTest {
 
         StateImage queued = placed.with(
                         GroupRecords.SETTINGS,
-                        Map.of("g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'")))
+                        Map.of(
+                                "g",
+                                new StoredGroupSettings(
+                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
+                                "tagged",
+                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
                 .with(
                         Catalog.LIFETIMES,
                         Map.of(

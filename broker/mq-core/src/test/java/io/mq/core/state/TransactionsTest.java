@@ -247,7 +247,7 @@ class TransactionsTest {
 
         assertThat(backlog().heldBy(LEASE)).isEqualTo(1);
         List<MessageSettlement> all = Stream.of(SettlementAction.values())
-                .map(action -> new MessageSettlement(0, LEASE, action))
+                .map(action -> new MessageSettlement(0, action.dropsRanges() ? 0 : LEASE, action))
                 .toList();
         assertThat(apply(new SettleCommand(QUEUE, 0, RETRIES, all))).containsOnly(Optional.empty());
         assertThat(transact(2, acking(0)).status()).isEqualTo(ROLLED_BACK);

@@ -5,6 +5,8 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.Seeds;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,6 +10,8 @@ import com.sun.management.ThreadMXBean;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

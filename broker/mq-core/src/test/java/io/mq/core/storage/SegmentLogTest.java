@@ -11,6 +11,8 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.Seeds;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Operation;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -8,6 +8,8 @@ import io.mq.batch.Records;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package io.mq.core.broker.compaction;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.storage.ClosedSegment;
-import io.mq.core.storage.SegmentGoneException;
+import io.mq.core.storage.segment.SegmentGoneException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -16,6 +16,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.DestinationName;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
@@ -52,18 +53,15 @@ public final class Destinations {
      * @param maxAttempts 0 for the default
      */
     public static GroupSettings.Change settings(String filter, int maxAttempts) {
-        GroupSettings.Change change = new GroupSettings.Change(
-                Optional.of(GroupRecord.Kind.QUEUE),
-                Optional.of(filter).filter(text -> !text.isEmpty()),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(maxAttempts).filter(attempts -> attempts != 0),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(100),
-                Optional.empty(),
-                Optional.empty());
+        GroupSettings.Change change = GroupSettings.Change.NONE
+                .with(GroupSetting.KIND, GroupRecord.Kind.QUEUE)
+                .with(GroupSetting.BRAKE_PERCENT, 100);
+        if (!filter.isEmpty()) {
+            change = change.with(GroupSetting.FILTER, filter);
+        }
+        if (maxAttempts != 0) {
+            change = change.with(GroupSetting.MAX_ATTEMPTS, maxAttempts);
+        }
         // Fail on an invalid value before anything is created.
         var unused = GroupSettings.DEFAULTS.with(change);
         return change;

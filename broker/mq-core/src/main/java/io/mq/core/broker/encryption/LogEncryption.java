@@ -6,7 +6,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.encryption.TopicKeys;
-import io.mq.core.storage.BatchEncryption;
+import io.mq.core.storage.segment.BatchEncryption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

@@ -4,7 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.KeptMessages;
+import io.mq.core.queue.admin.KeptMessages;
 import java.time.Instant;
 import java.util.List;
 

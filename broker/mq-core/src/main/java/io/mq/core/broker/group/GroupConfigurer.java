@@ -3,6 +3,7 @@ package io.mq.core.broker.group;
 import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
@@ -15,7 +16,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Queues;
+import io.mq.core.state.StateView;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -130,9 +131,8 @@ public final class GroupConfigurer {
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
             }
-            if (!after.isQueue()
-                    && !after.withPause(Optional.empty()).equals(GroupSettings.DEFAULTS.withFilter(after.filter()))) {
-                throw Queues.logGroup(group);
+            if (!after.isQueue() && after.hasQueueSettings()) {
+                throw StateView.logGroup(group);
             }
             if (after.isQueue() && subscriptions.hasMembers(group)) {
                 throw Groups.hasMembers(group);
@@ -157,7 +157,7 @@ public final class GroupConfigurer {
     public CompletableFuture<GroupSettings> requireQueue(String group) {
         return configure(group, (before, exists) -> {
             if (!before.isQueue() && exists) {
-                throw Queues.logGroup(group);
+                throw StateView.logGroup(group);
             }
             subscriptions.kafkaMembers().requireNone(group, "make it a queue group");
             return before.asQueue();
@@ -184,10 +184,11 @@ public final class GroupConfigurer {
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
                     GroupSettings after = change.apply(
                             before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
+                    boolean isTagged = catalog.hasLevel(FeatureLevels.RELEASE_0_6);
                     return before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()
-                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis()))
+                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis(), isTagged))
                                     .thenCompose(isDone -> isDone
                                             ? CompletableFuture.completedFuture(after)
                                             : configure(group, change));

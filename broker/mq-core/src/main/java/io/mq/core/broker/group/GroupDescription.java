@@ -6,7 +6,7 @@ import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupProblems;
 import io.mq.core.overview.Stall;
-import io.mq.core.queue.QueueStatistics;
+import io.mq.core.queue.admin.QueueStatistics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

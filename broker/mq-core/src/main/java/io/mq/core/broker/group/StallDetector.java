@@ -3,7 +3,7 @@ package io.mq.core.broker.group;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.overview.Stall;
-import io.mq.core.queue.Dispatchers;
+import io.mq.core.queue.lease.Dispatchers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

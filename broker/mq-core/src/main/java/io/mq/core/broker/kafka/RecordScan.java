@@ -12,8 +12,8 @@ import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;
 import io.mq.core.read.ReadSlice;
 import io.mq.core.state.StateView;
-import io.mq.core.storage.LogCursor;
-import io.mq.core.storage.LogSlice;
+import io.mq.core.storage.segment.LogCursor;
+import io.mq.core.storage.segment.LogSlice;
 
 /**
  * Visits a partition's records in order, and skips those that have expired or are malformed. An instance serves one

@@ -24,7 +24,7 @@ import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.queue.Queues;
 import io.mq.core.state.producer.ProducerStates;
-import io.mq.core.storage.Scrubber;
+import io.mq.core.storage.repair.Scrubber;
 import io.mq.core.task.Action;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;

@@ -28,7 +28,7 @@ import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.StateMemory;
+import io.mq.core.queue.context.StateMemory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

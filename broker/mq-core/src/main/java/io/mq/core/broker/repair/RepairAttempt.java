@@ -6,10 +6,11 @@ import io.mq.core.broker.shard.Shard;
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
-import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DamagedRange;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.SegmentRewrite;
+import io.mq.core.storage.repair.SegmentRepair;
+import io.mq.core.storage.segment.BatchEncryption;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ final class RepairAttempt {
     private static final int FAILURES_MAX = 3;
 
     private final DamagedSegment damaged;
-    private final BatchEncryption encryption;
+    private final SegmentRepair repair;
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> failures = new LinkedHashSet<>();
     private boolean isComplete = true;
@@ -32,7 +33,7 @@ final class RepairAttempt {
 
     RepairAttempt(DamagedSegment damaged, BatchEncryption encryption) {
         this.damaged = damaged;
-        this.encryption = encryption;
+        this.repair = new SegmentRepair(damaged, encryption);
     }
 
     /** Returns the places that supplied batches. */
@@ -73,7 +74,7 @@ final class RepairAttempt {
                 () -> replicas.versions(shard.number(), log, horizon)
                         .forEach((place, other) -> attempt(place, () -> {
                             if (damaged.mayRebuild()) {
-                                try (SegmentRewrite rebuilt = damaged.rebuild(other, encryption, isEncrypted)) {
+                                try (SegmentRewrite rebuilt = repair.rebuild(other, isEncrypted)) {
                                     isRebuilt = shard.data().checkpointer().tryReplace(rebuilt);
                                 }
                             }
@@ -115,10 +116,10 @@ final class RepairAttempt {
         List<DamagedRange> before = damaged.ranges();
         attempt(copy.place(), () -> {
             if (isSameSegment) {
-                damaged.patch(copy.content()::open, encryption);
+                repair.patch(copy.content()::open);
             } else if (!copy.isEmpty()) {
                 damaged.splitAt(copy.baseOffset());
-                damaged.survey(encryption);
+                repair.survey();
             }
         });
         if (isSameSegment && !damaged.ranges().equals(before)) {
@@ -135,7 +136,7 @@ final class RepairAttempt {
         } catch (IOException e) {
             isComplete &= e instanceof NoSuchObjectException
                     || e instanceof CorruptObjectException
-                    || e instanceof DamagedSegment.DamagedCopyException;
+                    || e instanceof SegmentRepair.DamagedCopyException;
             if (failures.size() < FAILURES_MAX) {
                 failures.add(place + ": " + e.getMessage());
             }

@@ -2,8 +2,8 @@ package io.mq.core.broker.repair;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.objectstore.ObjectStore;
-import io.mq.core.storage.DamagedSegment;
-import io.mq.core.storage.SegmentVersion;
+import io.mq.core.storage.repair.SegmentRepair;
+import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -45,7 +45,7 @@ public record SegmentCopy(String place, SegmentVersion version, ObjectStore.Cont
          *
          * @param horizon the offset before which this node may have removed tombstones
          */
-        default Map<String, DamagedSegment.OtherVersion> versions(int shard, PartitionId log, long horizon)
+        default Map<String, SegmentRepair.OtherVersion> versions(int shard, PartitionId log, long horizon)
                 throws IOException {
             return Map.of();
         }

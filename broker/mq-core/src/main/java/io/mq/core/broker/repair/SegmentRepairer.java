@@ -8,8 +8,9 @@ import io.mq.core.message.Place;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.log.SegmentName;
-import io.mq.core.storage.BatchEncryption;
 import io.mq.core.storage.DamagedSegment;
+import io.mq.core.storage.repair.SegmentRepair;
+import io.mq.core.storage.segment.BatchEncryption;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -146,7 +147,7 @@ public final class SegmentRepairer implements CopySearch {
         Shard shard = shards.of(name.topic(), name.log().main().partition());
         BatchEncryption encryption = new LogEncryption(keyring, shard.state().keys(), name.log());
         boolean wasIncomplete = damaged.missingBytes() > 0;
-        damaged.survey(encryption);
+        new SegmentRepair(damaged, encryption).survey();
         RepairAttempt attempt = new RepairAttempt(damaged, encryption);
         if (wasIncomplete && attempt.isDone()) {
             attempt.sources().add("the deleted file, which was still open");

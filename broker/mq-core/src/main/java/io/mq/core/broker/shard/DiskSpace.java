@@ -2,7 +2,7 @@ package io.mq.core.broker.shard;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -22,7 +22,7 @@ import io.mq.core.state.part.StateListener;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.DamagedSegments;
 import io.mq.core.storage.LogStorage;
-import io.mq.core.storage.ShardDirectory;
+import io.mq.core.storage.directory.ShardDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

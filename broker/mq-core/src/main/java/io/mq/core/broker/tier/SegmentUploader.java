@@ -15,7 +15,7 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.LogTier.Pending;
-import io.mq.core.storage.SegmentRange;
+import io.mq.core.storage.segment.SegmentRange;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.lang.System.Logger;

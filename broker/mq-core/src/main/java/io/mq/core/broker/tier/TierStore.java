@@ -8,7 +8,7 @@ import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
-import io.mq.core.storage.SegmentCache;
+import io.mq.core.storage.cache.SegmentCache;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.time.Duration;

@@ -26,9 +26,8 @@ import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Queues;
-import io.mq.core.queue.StateMemory;
-import io.mq.core.queue.Token;
+import io.mq.core.queue.context.StateMemory;
+import io.mq.core.queue.settle.Token;
 import io.mq.core.state.StateView;
 import io.mq.core.state.topic.Catalog;
 import java.time.Duration;
@@ -196,7 +195,7 @@ public final class TransactionPlanner {
 
         void add(Acks acks) {
             Topic topic = state.requireTopic(acks.topic());
-            Queues.requireQueue(state, acks.group());
+            state.requireQueue(acks.group());
             addBytes(acks.tokens().size() * 2 * Long.BYTES);
             for (String text : acks.tokens()) {
                 Token token = Token.parse(text, topic);

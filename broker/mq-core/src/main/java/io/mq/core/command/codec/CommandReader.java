@@ -95,7 +95,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case COMMIT_IN_GENERATION -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration);
             case PUT_GROUP_RECORD -> fixed(PutGroupRecordCommand.class, PutGroupRecordCommand::read);
             case DELETE_GROUP_RECORD -> fixed(DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read);
-            case CONFIGURE_GROUP, CONFIGURE_STRICT_GROUP, CONFIGURE_LIMITED_GROUP ->
+            case CONFIGURE_GROUP, CONFIGURE_STRICT_GROUP, CONFIGURE_LIMITED_GROUP, CONFIGURE_TAGGED_GROUP ->
                 packed(ConfigureGroupCommand.class, ConfigureGroupCommand::unpack);
             case LEASE -> packed(LeaseCommand.class, LeaseCommand::unpack);
             case LEASE_CHOSEN -> packed(LeaseCommand.class, LeaseCommand::unpackWithChoices);

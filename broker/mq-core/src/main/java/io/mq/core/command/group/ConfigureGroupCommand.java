@@ -18,12 +18,31 @@ import java.util.OptionalLong;
  * whether the settings were stored.
  *
  * @param expected the settings that the caller last read; if the stored settings differ, the command does nothing
+ * @param isTagged whether the command, and the checkpoint row that it writes, have tagged fields; if false, they have
+ *     the oldest layout that holds the settings
  */
-public record ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now)
+public record ConfigureGroupCommand(
+        String group, Optional<GroupSettings> expected, GroupSettings settings, long now, boolean isTagged)
         implements Command<Boolean> {
+
+    public ConfigureGroupCommand {
+        isTagged |= StoredGroupSettings.needsTags(settings)
+                || expected.filter(StoredGroupSettings::needsTags).isPresent();
+    }
+
+    public ConfigureGroupCommand(String group, Optional<GroupSettings> expected, GroupSettings settings, long now) {
+        this(group, expected, settings, now, false);
+    }
+
+    public StoredGroupSettings stored() {
+        return new StoredGroupSettings(settings, isTagged);
+    }
 
     @Override
     public CommandType type() {
+        if (isTagged) {
+            return CommandType.CONFIGURE_TAGGED_GROUP;
+        }
         if (settings.hasLimits() || expected.filter(GroupSettings::hasLimits).isPresent()) {
             return CommandType.CONFIGURE_LIMITED_GROUP;
         }
@@ -32,7 +51,8 @@ public record ConfigureGroupCommand(String group, Optional<GroupSettings> expect
 
     @Override
     public int requiredLevel() {
-        return settings.retries().isUnlimited() ? FeatureLevels.RELEASE_0_5 : type().level();
+        int level = Math.max(type().level(), settings.level());
+        return settings.retries().isUnlimited() ? Math.max(level, FeatureLevels.RELEASE_0_5) : level;
     }
 
     @Override
@@ -47,16 +67,16 @@ public record ConfigureGroupCommand(String group, Optional<GroupSettings> expect
 
     @Override
     public void pack(Packer out) {
-        out.add(group).addOptional(expected, before -> before.pack(out));
-        settings.pack(out);
+        out.add(group).addOptional(expected, before -> new StoredGroupSettings(before, isTagged).pack(out));
+        stored().pack(out);
         out.add(now);
     }
 
     public static ConfigureGroupCommand unpack(Unpacker in) {
-        return new ConfigureGroupCommand(
-                in.nextText(),
-                in.nextOptional(() -> GroupSettings.unpack(in)),
-                GroupSettings.unpack(in),
-                in.nextLong());
+        String group = in.nextText();
+        Optional<GroupSettings> expected =
+                in.nextOptional(() -> StoredGroupSettings.unpack(in).settings());
+        StoredGroupSettings stored = StoredGroupSettings.unpack(in);
+        return new ConfigureGroupCommand(group, expected, stored.settings(), in.nextLong(), stored.isTagged());
     }
 }

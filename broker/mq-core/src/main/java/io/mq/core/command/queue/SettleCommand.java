@@ -44,20 +44,66 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         /** Like {@code SKIP}, but applies only to a dead message. */
         DISCARD_DEAD,
         /** Like {@code SKIP}, but applies only to a parked message. */
-        DISCARD_PARKED
+        DISCARD_PARKED;
+
+        /** Returns whether the action can drop an unreadable range, and so has an end offset instead of a lease. */
+        public boolean dropsRanges() {
+            return this == SKIP || this == DISCARD_PARKED;
+        }
     }
 
     /**
-     * The settlement of one message.
+     * The settlement of one message, or of a part of an unreadable range.
      *
-     * @param leaseId the message's lease. If an unreadable range is skipped or discarded, this is instead the exclusive
-     *     end of the offsets to drop, because the range may have grown since the caller saw it. 0 drops the whole range.
+     * @param leaseId the message's lease; ignored by an action that needs none, and 0 for one that drops ranges
+     * @param endOffset for an action that drops ranges, the exclusive end of the offsets to drop, because a range may
+     *     have grown since the caller saw it. 0 drops the whole message or range. Always 0 for other actions.
      * @param delay the redelivery delay for a nack, or the new lease duration for a renewal
      */
     public record MessageSettlement(
-            long offset, long leaseId, SettlementAction action, Optional<Duration> delay, String reason) {
+            long offset,
+            long leaseId,
+            long endOffset,
+            SettlementAction action,
+            Optional<Duration> delay,
+            String reason) {
+        public MessageSettlement {
+            // Only one of the two is stored, so a replay would lose the other.
+            if ((action.dropsRanges() ? leaseId : endOffset) != 0) {
+                throw new IllegalArgumentException(
+                        action + " takes no " + (action.dropsRanges() ? "lease" : "end offset"));
+            }
+        }
+
+        public MessageSettlement(
+                long offset, long leaseId, SettlementAction action, Optional<Duration> delay, String reason) {
+            this(offset, leaseId, 0, action, delay, reason);
+        }
+
         public MessageSettlement(long offset, long leaseId, SettlementAction action) {
             this(offset, leaseId, action, Optional.empty(), "");
+        }
+
+        public static MessageSettlement ofRange(long offset, long endOffset, SettlementAction action) {
+            return new MessageSettlement(offset, 0, endOffset, action, Optional.empty(), "");
+        }
+
+        private void pack(Packer out) {
+            out.add(offset)
+                    .add(action.dropsRanges() ? endOffset : leaseId)
+                    .add(action)
+                    .addOptional(delay, out::add)
+                    .add(reason);
+        }
+
+        private static MessageSettlement unpack(Unpacker in) {
+            long offset = in.nextLong();
+            long leaseOrEnd = in.nextLong();
+            SettlementAction action = in.nextOf(SettlementAction.values());
+            long leaseId = action.dropsRanges() ? 0 : leaseOrEnd;
+            long endOffset = action.dropsRanges() ? leaseOrEnd : 0;
+            return new MessageSettlement(
+                    offset, leaseId, endOffset, action, in.nextOptional(in::nextDuration), in.nextText());
         }
     }
 
@@ -82,24 +128,12 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         retries.pack(out.add(queue).add(now));
         out.add(settlements.size());
         for (MessageSettlement each : settlements) {
-            out.add(each.offset)
-                    .add(each.leaseId)
-                    .add(each.action)
-                    .addOptional(each.delay, out::add)
-                    .add(each.reason);
+            each.pack(out);
         }
     }
 
     public static SettleCommand unpack(Unpacker in) {
         return new SettleCommand(
-                in.nextQueue(),
-                in.nextLong(),
-                RetryPolicy.unpack(in),
-                in.nextList(() -> new MessageSettlement(
-                        in.nextLong(),
-                        in.nextLong(),
-                        in.nextOf(SettlementAction.values()),
-                        in.nextOptional(in::nextDuration),
-                        in.nextText())));
+                in.nextQueue(), in.nextLong(), RetryPolicy.unpack(in), in.nextList(() -> MessageSettlement.unpack(in)));
     }
 }

@@ -6,6 +6,7 @@ import static io.mq.core.state.table.ColumnType.TEXT;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
+import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
@@ -40,16 +41,16 @@ public final class GroupRecords implements StatePart {
                     GroupRecord::name,
                     row -> new GroupRecord(row.nextText(), GroupRecord.Kind.valueOf(row.nextText()), row.nextTime()));
 
-    public static final StateTable<String, GroupSettings> SETTINGS = StateTable.<String, GroupSettings>named(
-                    "group_settings", 7, 11)
-            .key("group_name", TEXT, name -> name)
-            .packedValue("settings", GroupSettings::pack)
-            .readAs(StoredRow::nextText, row -> GroupSettings.unpack(row.nextPacked()));
+    public static final StateTable<String, StoredGroupSettings> SETTINGS =
+            StateTable.<String, StoredGroupSettings>named("group_settings", 7, 11)
+                    .key("group_name", TEXT, name -> name)
+                    .packedValue("settings", StoredGroupSettings::pack)
+                    .readAs(StoredRow::nextText, row -> StoredGroupSettings.unpack(row.nextPacked()));
 
     private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
     private final Map<String, Configured> configured = new ConcurrentHashMap<>();
-    private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+    private final TableChanges<String, StoredGroupSettings> changedSettings = new TableChanges<>();
 
     private record Configured(GroupSettings settings, Filter filter) {
         Configured(GroupSettings settings) {
@@ -107,7 +108,7 @@ public final class GroupRecords implements StatePart {
             return false;
         }
         configured.put(name, new Configured(command.settings()));
-        changedSettings.put(name, command.settings());
+        changedSettings.put(name, command.stored());
         put(new GroupRecord(
                 name,
                 command.settings().kind(),
@@ -134,7 +135,7 @@ public final class GroupRecords implements StatePart {
     @Override
     public void load(StateImage image) {
         byName.putAll(image.rows(GROUPS));
-        image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
+        image.rows(SETTINGS).forEach((name, row) -> configured.put(name, new Configured(row.settings())));
     }
 
     @Override

@@ -11,7 +11,7 @@ public final class SnapshotJobs {
     private SnapshotJobs() {}
 
     public static SnapshotJob finished(Snapshots snapshots, SnapshotJob started) {
-        return await().atMost(Duration.ofMinutes(1))
+        return await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofMillis(5))
                 .until(
                         () -> snapshots.job(started.id()),

@@ -23,8 +23,8 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.table.StateImage;
-import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.SegmentLog;
+import io.mq.core.storage.repair.SegmentRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -200,7 +200,7 @@ final class CleanerFixture implements AutoCloseable {
             }
 
             @Override
-            public Map<String, DamagedSegment.OtherVersion> versions(int shard, PartitionId log, long horizon) {
+            public Map<String, SegmentRepair.OtherVersion> versions(int shard, PartitionId log, long horizon) {
                 demanded.set(horizon);
                 return Map.of();
             }

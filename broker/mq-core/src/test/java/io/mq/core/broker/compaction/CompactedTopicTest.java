@@ -18,7 +18,7 @@ import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Due;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
-import io.mq.core.queue.WorkRequest;
+import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.state.store.RetentionHoldState;
 import java.io.IOException;
 import java.nio.file.Path;

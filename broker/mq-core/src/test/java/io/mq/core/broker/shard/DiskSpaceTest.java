@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import static io.mq.core.error.ExpectedErrors.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -16,7 +17,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.storage.DataDirectory;
+import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +178,7 @@ class DiskSpaceTest {
         // The broker subtracts recently accepted bytes from the free space that the disk reports. After two more disk
         // space checks, it assumes that those bytes are on disk and stops subtracting them, so publishing resumes.
         Awaitility.await()
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(reason(Reason.DISK_FULL))
                 .until(() -> fixture.publish("t", "again").offset() > 0);
     }
 

@@ -1,5 +1,7 @@
 package io.mq.core.broker.tier;
 
+import static io.mq.core.error.ExpectedErrors.reason;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +11,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.broker.backup.Snapshots;
+import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.TopicConfig;
@@ -284,7 +287,8 @@ class TieringTest {
 
     private void awaitMessage(long offset, String payload) {
         await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(
+                        reason(Reason.CORRUPT_DATA, Reason.STORE_UNAVAILABLE).or(type(IOException.class)))
                 .until(() -> fixture.fetch("t", 0, offset).get(0).equals(payload));
     }
 

@@ -25,13 +25,13 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Due;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.Token;
+import io.mq.core.queue.settle.Token;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,8 +237,7 @@ class CommitProtocolTest {
             this.seen = seen;
             this.in = cluster.create("in", 3);
             cluster.create("out", 2);
-            GroupSettings queue =
-                    new GroupSettings(GroupRecord.Kind.QUEUE, "", Duration.ofHours(1), 10, RetryPolicy.DEFAULTS);
+            GroupSettings queue = GroupSettings.DEFAULTS.asQueue().with(GroupSetting.LEASE, Duration.ofHours(1));
             cluster.apply(0, new ConfigureGroupCommand(GROUP, Optional.empty(), queue, CLOCK.millis()));
             IntStream.range(0, 3).forEach(partition -> fillAndLease(in.shardOf(partition), in.partition(partition)));
         }

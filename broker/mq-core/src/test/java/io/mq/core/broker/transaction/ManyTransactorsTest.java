@@ -1,5 +1,6 @@
 package io.mq.core.broker.transaction;
 
+import static io.mq.core.error.ExpectedErrors.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Records;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.Due;
@@ -53,7 +55,9 @@ class ManyTransactorsTest {
 
             pass(fixture, Duration.ofMinutes(31));
 
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> commit(broker, 12) != null);
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsMatching(reason(Reason.LIMIT_REACHED, Reason.BROKER_BUSY))
+                    .until(() -> commit(broker, 12) != null);
             assertThat(commit(broker, 11).isDuplicate()).isTrue();
         }
     }

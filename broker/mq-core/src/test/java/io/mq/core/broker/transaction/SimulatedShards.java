@@ -33,7 +33,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
-import io.mq.core.queue.StateMemory;
+import io.mq.core.queue.context.StateMemory;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.InstantSource;

@@ -31,11 +31,11 @@ class TopicFieldsTest {
                 .withMessage("topic setting 63 is unknown to this version of mq");
     }
 
-    /** The fixed layouts would drop any other setting. */
+    /** The fixed layouts would drop any other setting, and a released node stops at an unknown tag. */
     @Test
     void releasedFeatureLevelsGetNoNewSettings() {
         assertThat(TopicSetting.all().stream()
-                        .filter(setting -> setting.level() <= FeatureLevels.RELEASE_0_4)
+                        .filter(setting -> setting.level() < FeatureLevels.NEWEST)
                         .map(setting -> setting.name() + " " + setting.level()))
                 .containsExactlyInAnyOrder(
                         "retention 1",
@@ -45,6 +45,13 @@ class TopicFieldsTest {
                         "ttl 6",
                         "keepUnsettled 6",
                         "localRetention 8",
-                        "deleteSettled 8");
+                        "deleteSettled 8",
+                        "destination 9",
+                        "cleanupPolicy 9",
+                        "tombstoneRetention 9",
+                        "compactionLagMin 9",
+                        "compactionLagMax 9",
+                        "kafkaConfig 9",
+                        "deduplicationWindow 9");
     }
 }

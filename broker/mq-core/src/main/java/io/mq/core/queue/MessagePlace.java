@@ -1,4 +1,0 @@
-package io.mq.core.queue;
-
-/** Identifies a message within a topic. */
-public record MessagePlace(int partition, long offset) {}

@@ -1,0 +1,62 @@
+package io.mq.core.queue.admin;
+
+import io.mq.batch.Record;
+import io.mq.core.backlog.Cause;
+import io.mq.core.backlog.Item;
+import io.mq.core.message.Bounds;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Selects messages by their failure and content. All conditions must hold; an empty {@code Optional} matches any value.
+ *
+ * @param reason the exact reason that the consumer gave; the empty string matches messages without a reason
+ * @param pattern the exact {@linkplain ReasonPattern pattern} of the reason
+ * @param search text that must occur in the payload, key, a header or the reason; empty to match all
+ */
+public record FailureFilter(Optional<Cause> cause, Optional<String> reason, Optional<String> pattern, String search) {
+    public static final FailureFilter ANY = containing("");
+
+    private static final int SEARCH_CHARS_MAX = 256;
+
+    public FailureFilter {
+        if (search.length() > SEARCH_CHARS_MAX) {
+            throw Bounds.invalid("search", "must have at most " + SEARCH_CHARS_MAX + " characters");
+        }
+    }
+
+    public static FailureFilter containing(String search) {
+        return new FailureFilter(Optional.empty(), Optional.empty(), Optional.empty(), search);
+    }
+
+    /** Returns whether a match depends on the reason or the content of a message. */
+    public boolean readsText() {
+        return reason.isPresent() || pattern.isPresent() || !search.isEmpty();
+    }
+
+    /** Calls the suppliers only if needed, because they may read the disk. */
+    boolean admits(Item item, Supplier<String> givenReason, Supplier<Optional<Record>> content) {
+        return (cause.isEmpty() || cause.equals(item.attributes().cause()))
+                && (!readsText() || admitsText(givenReason.get(), content));
+    }
+
+    private boolean admitsText(String given, Supplier<Optional<Record>> content) {
+        return (reason.isEmpty() || reason.get().equals(given))
+                && (pattern.isEmpty() || pattern.get().equals(ReasonPattern.of(given)))
+                && (given.contains(search)
+                        || content.get().filter(this::isFoundIn).isPresent());
+    }
+
+    private boolean isFoundIn(Record record) {
+        return record.headers().stream()
+                        .anyMatch(header ->
+                                header.name().contains(search) || header.value().contains(search))
+                || Stream.concat(record.key().stream(), Stream.of(record.payload()))
+                        .anyMatch(bytes -> StandardCharsets.UTF_8
+                                .decode(bytes.duplicate())
+                                .toString()
+                                .contains(search));
+    }
+}

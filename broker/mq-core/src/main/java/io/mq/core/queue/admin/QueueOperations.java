@@ -1,0 +1,250 @@
+package io.mq.core.queue.admin;
+
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RedriveCommand.Step;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.lease.Dispatchers;
+import io.mq.core.queue.settle.Copier;
+import io.mq.core.state.topic.Catalog;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The administrative operations on a queue group's messages. Each call sees every change that any node acknowledged
+ * before the call. An operation on several partitions may succeed in only some of them, and is safe to repeat.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class QueueOperations {
+    private final QueueContext context;
+    private final Dispatchers dispatchers;
+
+    public QueueOperations(QueueContext context, Dispatchers dispatchers) {
+        this.context = context;
+        this.dispatchers = dispatchers;
+    }
+
+    /** @param members supplies the members of a log group, and throws if the group does not exist */
+    public CompletableFuture<Explanation> explain(
+            String topic, String group, MessagePlace message, Supplier<List<MemberDescription>> members) {
+        return context.host()
+                .caughtUp()
+                .thenCompose(done -> context.query(() -> new Explainer(
+                                context, dispatchers, context.state().requireTopic(topic), group)
+                        .explain(message, members.get())));
+    }
+
+    public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
+        Supplier<CompletableFuture<Listing>> listing = () -> context.upToDate(group, topicName)
+                .thenCompose(
+                        topic -> context.query(() -> new Browser(context, dispatchers, topic, group).list(request)));
+        return context.memory().withSelector(request.selector(), listing);
+    }
+
+    /**
+     * Returns the next page of kept messages. These are unsettled messages that queue groups copied to a side log
+     * before retention deleted them from the partition.
+     */
+    public CompletableFuture<KeptMessages.Page> kept(String topic, int partition, long fromOffset) {
+        if (fromOffset < 0) {
+            throw Bounds.invalid("offset", "must not be negative");
+        }
+        return context.host()
+                .caughtUp()
+                .thenCompose(done -> context.query(() ->
+                        new KeptMessages(context, context.state().requireTopic(topic), partition).read(fromOffset)));
+    }
+
+    public Triage triage(String topic, String group) {
+        return new Triage(context, this, topic, group);
+    }
+
+    /** Makes parked and delayed messages ready, and returns the number of messages affected. */
+    public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
+        return settle(topic, group, messages, SettlementAction.FREE);
+    }
+
+    /** Drops the given messages unless they are leased, and returns the number of messages dropped. */
+    public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
+        return drop(topic, group, messages, SettlementAction.SKIP);
+    }
+
+    /**
+     * Drops the given messages and returns how many were dropped. A message is dropped only if it is still in
+     * {@code state} (dead or parked) when the command is applied.
+     */
+    public CompletableFuture<Integer> discard(
+            String topic, String group, List<MessagePlace> messages, DeliveryState state) {
+        return drop(
+                topic,
+                group,
+                messages,
+                state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
+    }
+
+    /**
+     * Drops {@code count} messages of an unreadable range, even if the range has grown. Returns {@code count}, or 0 if
+     * nothing was dropped because some of the messages have left the range.
+     */
+    public CompletableFuture<Long> discardRange(String topicName, String group, MessagePlace first, long count) {
+        String what = "%d unreadable messages of topic '%s' from group '%s'".formatted(count, topicName, group);
+        MessageSettlement discard =
+                MessageSettlement.ofRange(first.offset(), first.offset() + count, SettlementAction.DISCARD_PARKED);
+        return context.host()
+                .deletions()
+                .submitRequested(
+                        what,
+                        () -> context.upToDate(group, topicName)
+                                .thenCompose(topic -> context.settle(
+                                        topic,
+                                        new QueueId(group, Catalog.require(topic, first.partition())),
+                                        List.of(discard))))
+                .thenApply(states -> states.get(0).isPresent() ? count : 0L);
+    }
+
+    private CompletableFuture<Integer> drop(
+            String topic, String group, List<MessagePlace> messages, SettlementAction action) {
+        String what = "%d selected messages of topic '%s' from group '%s'".formatted(messages.size(), topic, group);
+        return context.host().deletions().submitRequested(what, () -> settle(topic, group, messages, action));
+    }
+
+    private CompletableFuture<Integer> settle(
+            String topicName, String group, List<MessagePlace> messages, SettlementAction action) {
+        Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()
+                        .map(each -> context.settle(
+                                topic,
+                                new QueueId(group, each.getKey()),
+                                each.getValue().stream()
+                                        .map(offset -> new MessageSettlement(offset, 0, action))
+                                        .toList()))
+                        .toList()))
+                .thenApply(states -> (int) states.stream()
+                        .flatMap(List::stream)
+                        .filter(Optional::isPresent)
+                        .count());
+    }
+
+    private static Map<PartitionId, List<Long>> byPartition(Topic topic, List<MessagePlace> messages) {
+        return messages.stream()
+                .collect(Collectors.groupingBy(
+                        message -> Catalog.require(topic, message.partition()),
+                        Collectors.mapping(MessagePlace::offset, Collectors.toList())));
+    }
+
+    /**
+     * Changes the content of a dead or parked message, for this group only.
+     *
+     * @param payload the new payload, or empty to keep the current payload
+     * @param headers headers to set, replacing any with the same names
+     * @param removedHeaders the names of headers to remove before {@code headers} are set
+     */
+    public CompletableFuture<ListedMessage> edit(
+            String topicName,
+            String group,
+            MessagePlace message,
+            Optional<ByteBuffer> payload,
+            List<Header> headers,
+            Set<String> removedHeaders) {
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> edit(topic, group, message, record -> {
+                    Record edited = payload.map(record::withPayload)
+                            .orElse(record)
+                            .without(header -> removedHeaders.contains(header.name()))
+                            .with(headers);
+                    context.host().requirePublishable(topic, edited);
+                    return edited;
+                }));
+    }
+
+    private CompletableFuture<ListedMessage> edit(
+            Topic topic, String group, MessagePlace message, UnaryOperator<Record> change) {
+        Supplier<BrokerException> notFound = () -> BrokerException.of(
+                Reason.MESSAGE_NOT_FOUND,
+                "offset %d of partition %d is neither parked nor among the dead letters of group '%s'; use explain to see its state"
+                        .formatted(message.offset(), message.partition(), group));
+        Backlog backlog = context.state()
+                .backlog(
+                        group,
+                        topic,
+                        Catalog.require(topic, message.partition()).partition())
+                .orElseThrow(notFound);
+        Item item = backlog.find(message.offset())
+                .filter(found -> found.status().isEditable())
+                .orElseThrow(notFound);
+        context.memory().requireMemoryToEdit();
+        return new Copier(context)
+                .edit(topic, backlog.id(), item, change)
+                .thenCompose(isEdited -> context.query(() -> backlog.find(message.offset())
+                        .filter(edited -> isEdited)
+                        .flatMap(edited -> new Browser(context, dispatchers, topic, group).show(backlog, edited))
+                        .orElseThrow(notFound)));
+    }
+
+    public CompletableFuture<RedriveProgress> redrive(String topicName, String group, RedriveRequest request) {
+        return redrive(topicName, group, request, false);
+    }
+
+    /**
+     * @param continues if true, a start request adds its messages to the previous redrive job, even if that job has
+     *     finished
+     */
+    CompletableFuture<RedriveProgress> redrive(
+            String topicName, String group, RedriveRequest request, boolean continues) {
+        return context.upToDate(group, topicName)
+                .thenCompose(topic -> submitRedrive(topic, group, request, continues)
+                        .thenApply(steered ->
+                                QueueStatistics.of(context, group, topic).redrive()));
+    }
+
+    private CompletableFuture<List<Integer>> submitRedrive(
+            Topic topic, String group, RedriveRequest request, boolean continues) {
+        if (request.action() == RedriveRequest.Action.SHOW) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        boolean adds = request.action() == RedriveRequest.Action.START
+                && (continues
+                        || QueueStatistics.of(context, group, topic).redrive().remaining() > 0);
+        Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
+        Optional<Map<PartitionId, List<Long>>> selection =
+                Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());
+        Function<QueueId, Optional<List<Long>>> offsets =
+                queue -> selection.map(some -> some.getOrDefault(queue.partition(), List.of()));
+        List<Backlog> backlogs = context.state().backlogs(group, topic);
+        int jobMessages = backlogs.stream()
+                .mapToInt(backlog -> backlog.redriveRemainingWith(offsets.apply(backlog.id())))
+                .sum();
+        return QueueContext.all(backlogs.stream()
+                .map(Backlog::id)
+                .map(queue -> context.submit(
+                        topic,
+                        queue,
+                        new RedriveCommand(
+                                queue, context.now(), step, offsets.apply(queue), request.perSecond(), jobMessages)))
+                .toList());
+    }
+}

@@ -1,0 +1,252 @@
+package io.mq.core.queue.context;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Item;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Arrival;
+import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.Expiry;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Sha256;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.StoredRecords.Stored;
+import io.mq.core.read.ReadResult;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/**
+ * Reads ahead in a queue's log to find the messages that a {@link LeaseCommand} adds to the backlog. Reading stops when
+ * too many messages are blocked, or when the {@link StateMemory} budget is used up.
+ *
+ * <p>Thread-safe. {@link #read} blocks on the disk.
+ */
+public final class Intake {
+    /** The number of blocked messages in a partition at which the queue stops reading ahead. */
+    static final int BLOCKED_MAX = 10_000;
+
+    /** The number of ready messages in a partition at which the queue stops looking for a match of a selector. */
+    public static final int UNWANTED_MAX = 100_000;
+
+    /**
+     * The maximum number of messages that one command adds to the backlog. A partition has only one lease command in
+     * flight, so that command must be able to fill the batches of several workers.
+     */
+    private static final int ARRIVALS_MAX = 4000;
+
+    /** The number of ready or blocked messages in a partition that may have been admitted early. */
+    public static final int EARLY_MAX = 20_000;
+
+    private static final int READ_BYTES_MAX = 1 << 20;
+
+    private final QueueHost host;
+    private final StateView state;
+    private final StoredRecords records;
+    private final StateMemory memory;
+
+    /** The queues in which a consumer on this node wants none of the messages read so far. */
+    private final Set<QueueId> searching = ConcurrentHashMap.newKeySet();
+
+    public Intake(QueueHost host, StateView state, StoredRecords records, StateMemory memory) {
+        this.host = host;
+        this.state = state;
+        this.records = records;
+        this.memory = memory;
+    }
+
+    public long unread(QueueId queue, long next) {
+        return Math.max(0, state.log(queue.partition()).map(SegmentLog::end).orElse(0L) - next);
+    }
+
+    /** Returns the number of messages that may be added to the backlog now. */
+    public int capacity(QueueId queue, BacklogSummary summary) {
+        return capacity(summary, unread(queue, summary.next()));
+    }
+
+    private int capacity(BacklogSummary whole, long available) {
+        BacklogSummary summary = whole.withoutEarly();
+        // All new messages may turn out to be blocked, so read fewer when close to that limit.
+        int countMax = summary.blocked() + ARRIVALS_MAX > BLOCKED_MAX ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
+        long capacity = Math.min(available, countMax);
+        return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
+    }
+
+    /** Like {@link #capacity}, for messages that possibly no consumer wants. They get only the memory for read-ahead. */
+    public int searchCapacity(QueueId queue, BacklogSummary summary) {
+        return searchCapacity(summary, unread(queue, summary.next()));
+    }
+
+    private int searchCapacity(BacklogSummary summary, long available) {
+        int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
+        int capacity = Math.min(capacity(summary, available), QueueContext.MESSAGES_MAX);
+        return Math.max(0, Math.min(capacity, readyMax - summary.withoutEarly().ready()));
+    }
+
+    /** Returns the number of urgent messages that may be admitted before the queue has read up to them. */
+    public int earlyCapacity(BacklogSummary summary) {
+        int room = EARLY_MAX - summary.early().ready() - summary.early().blocked();
+        return memory.isShort() || !host.hasLevel(FeatureLevels.RELEASE_0_5)
+                ? 0
+                : Math.min(room, memory.mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED);
+    }
+
+    public void setSearching(QueueId queue, boolean isSearching) {
+        if (isSearching) {
+            searching.add(queue);
+        } else {
+            searching.remove(queue);
+        }
+    }
+
+    boolean isSearching(QueueId queue) {
+        return searching.contains(queue);
+    }
+
+    /**
+     * Reads up to {@code wanted} messages from the log, as many as the memory budget allows, and passes them to
+     * {@code submit}. That function submits the command that adds them to the backlog. Their memory stays reserved
+     * until the command completes.
+     * @param hasOtherWork whether the command is useful even without new messages
+     * @return the command's future, or the download that the first message needs if there is no other work
+     */
+    public <R> ReadResult<CompletableFuture<R>> admit(
+            Topic topic,
+            QueueId queue,
+            BacklogSummary summary,
+            int wanted,
+            boolean hasOtherWork,
+            Function<Admission, CompletableFuture<R>> submit) {
+        return admit(summary, wanted, count -> readAvailable(topic, queue, summary, count, hasOtherWork), submit);
+    }
+
+    /** Like {@link #admit}, for offsets of a range that was unreadable. The admission is empty if the queue is full. */
+    public <R> CompletableFuture<R> readmit(
+            Topic topic,
+            QueueId queue,
+            BacklogSummary summary,
+            long fromInclusive,
+            long toExclusive,
+            Function<Admission, CompletableFuture<R>> submit) {
+        int wanted = searchCapacity(summary, toExclusive - fromInclusive);
+        return admit(summary, wanted, count -> read(topic, queue, fromInclusive, count, toExclusive), submit)
+                .orThrow();
+    }
+
+    private <R> ReadResult<CompletableFuture<R>> admit(
+            BacklogSummary summary,
+            int wanted,
+            IntFunction<ReadResult<Admission>> read,
+            Function<Admission, CompletableFuture<R>> submit) {
+        StateMemory.Claim claim = memory.claim();
+        try {
+            int count = claim.addMessages(summary.withoutEarly(), wanted);
+            ReadResult<Admission> result = read.apply(count);
+            if (!(result instanceof ReadResult.Found)) {
+                claim.close();
+            }
+            return result.map(admission -> {
+                claim.removeMessages(count - admission.arrivals().size());
+                return submit.apply(admission).whenComplete((answer, failure) -> claim.close());
+            });
+        } catch (RuntimeException e) {
+            claim.close();
+            throw e;
+        }
+    }
+
+    private ReadResult<Admission> readAvailable(
+            Topic topic, QueueId queue, BacklogSummary summary, int count, boolean hasOtherWork) {
+        try {
+            ReadResult<Admission> read = read(topic, queue, summary.next(), count, Long.MAX_VALUE);
+            return hasOtherWork && read.isDownloading() ? new ReadResult.Found<>(Admission.NONE) : read;
+        } catch (BrokerException e) {
+            if (!hasOtherWork) {
+                throw e;
+            }
+            return new ReadResult.Found<>(Admission.NONE);
+        }
+    }
+
+    /** Predicts the state of a message that the queue has not read yet. Returns empty if the queue will drop it. */
+    public Optional<Item> preview(Topic topic, Backlog backlog, long offset) {
+        return read(topic, backlog.id(), offset, 1, Long.MAX_VALUE).orThrow().arrivals().stream()
+                .findAny()
+                .map(backlog::preview);
+    }
+
+    /** @param rangeEndMax limits an unreadable range, which may extend beyond {@code count} messages */
+    private ReadResult<Admission> read(Topic topic, QueueId queue, long from, int count, long rangeEndMax) {
+        Filter filter = state.filter(queue.group());
+        MessageDigest digest = Sha256.newDigest();
+        List<Arrival> arrivals = new ArrayList<>(count);
+        long offset = from;
+        for (long bytes = 0; offset < from + count && bytes < READ_BYTES_MAX; offset++) {
+            Place place = new Place(queue.partition(), offset);
+            ReadResult<Stored> read = records.peek(place);
+            if (read instanceof ReadResult.Downloading<Stored> downloading) {
+                if (offset == from) {
+                    return new ReadResult.Downloading<>(downloading.miss());
+                }
+                break;
+            }
+            if (read.isDamaged()) {
+                Arrival damaged = damagedArrival(place, rangeEndMax);
+                arrivals.add(damaged);
+                offset = damaged.end() - 1;
+                continue;
+            }
+            Optional<Stored> stored = read.orEmpty();
+            bytes += stored.map(Stored::bytes).orElse(0);
+            if (stored.isPresent() && stored.get().matches(filter, place)) {
+                arrivals.add(arrival(topic, offset, stored.get(), digest));
+            }
+        }
+        return new ReadResult.Found<>(new Admission(from, offset, arrivals));
+    }
+
+    /**
+     * Returns the backlog entry for damaged records. Their keys are unknown, so they block no other message. Until all
+     * nodes understand ranges, each record gets an entry of size 0, which is parked at its first delivery.
+     */
+    private Arrival damagedArrival(Place place, long rangeEndMax) {
+        long appendedAt = records.damaged()
+                .find(place)
+                .map(DamagedRecords.Range::appendedAt)
+                .orElse(0L);
+        return host.hasLevel(FeatureLevels.RELEASE_0_5)
+                ? Arrival.unreadable(place.offset(), Math.min(records.damaged().endOf(place), rangeEndMax), appendedAt)
+                : new Arrival(place.offset(), 0, 0, appendedAt, 0);
+    }
+
+    public static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
+        long expiry = Expiry.of(topic, stored.record(), stored.appendedAt());
+        long key = stored.record().key().map(bytes -> digestOf(bytes, digest)).orElse(0L);
+        // An absolute expiry time can equal the append time, but a TTL of 0 would mean that there is none.
+        long ttlMillis = expiry > stored.appendedAt() ? expiry - stored.appendedAt() : -1;
+        return new Arrival(offset, key, stored.bytes(), stored.appendedAt(), expiry == Expiry.NEVER ? 0 : ttlMillis);
+    }
+
+    /**
+     * Returns a non-zero 63-bit hash, which the backlog stores instead of the message key. With a million unsettled
+     * keys, the chance of any collision is 1 in 18 million. A collision is harmless: the messages of the two keys
+     * merely wait for each other.
+     */
+    public static long digestOf(ByteBuffer key, MessageDigest digest) {
+        digest.update(key.duplicate());
+        return ByteBuffer.wrap(digest.digest()).getLong() | 1;
+    }
+}

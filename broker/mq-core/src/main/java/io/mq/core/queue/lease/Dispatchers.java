@@ -1,0 +1,171 @@
+package io.mq.core.queue.lease;
+
+import io.mq.core.delivery.DeliveryConfig;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.priority.PrioritySearches;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The dispatchers of a node. There is one for each queue group and topic that has members on this node. Thread-safe.
+ */
+public final class Dispatchers {
+    private final QueueContext context;
+    private final DeliveryConfig config;
+    private final Throttles throttles;
+    private final PrioritySearches searches;
+
+    /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
+    private final Map<Integer, Map<String, Served>> byTopic = new ConcurrentHashMap<>();
+
+    /** Guarded by {@code this}. */
+    private int members;
+
+    /** The error with which new members are rejected, or null while they are accepted. Guarded by {@code this}. */
+    private BrokerException closeReason;
+
+    private record Served(String group, Dispatcher dispatcher, Set<Member> members) {}
+
+    public Dispatchers(QueueContext context, DeliveryConfig config) {
+        this.context = context;
+        this.config = config;
+        this.throttles = new Throttles(context);
+        this.searches = new PrioritySearches(context);
+    }
+
+    /**
+     * @param onRegistered a callback that is given the member's dispatcher. It runs before any messages are leased to the
+     *     member.
+     */
+    public synchronized void add(Topic topic, Member member, Consumer<Dispatcher> onRegistered) {
+        if (closeReason != null) {
+            throw closeReason;
+        }
+        config.requireCapacity(members);
+        member.reserveMemory(topic);
+        Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
+                .computeIfAbsent(
+                        member.request.group(),
+                        group -> new Served(
+                                group,
+                                new Dispatcher(
+                                        context, throttles, searches, group, topic, left -> remove(topic.id(), left)),
+                                ConcurrentHashMap.newKeySet()));
+        served.members.add(member);
+        members++;
+        onRegistered.accept(served.dispatcher);
+        served.dispatcher.add(member);
+        if (context.state().topic(topic.id()).isEmpty()) {
+            // The topic was removed just before this member registered, so the removal did not end the member. End it
+            // now with a retriable error. The client's retry will report why the topic is gone.
+            end(
+                    topic,
+                    BrokerException.notLeading("topic '%s' is no longer on this node; retry".formatted(topic.name())));
+        }
+    }
+
+    private synchronized void remove(int topicId, Member member) {
+        Map<String, Served> groups = byTopic.get(topicId);
+        Served served = groups.get(member.request.group());
+        served.members.remove(member);
+        member.releaseMemory();
+        members--;
+        if (served.members.isEmpty()) {
+            groups.remove(served.group);
+        }
+        if (groups.isEmpty()) {
+            byTopic.remove(topicId);
+        }
+    }
+
+    private Stream<Served> all() {
+        return byTopic.values().stream().flatMap(groups -> groups.values().stream());
+    }
+
+    /** Wakes the topic's dispatchers after messages were appended to a partition. */
+    public void advanced(PartitionId partition) {
+        if (!byTopic.isEmpty()) {
+            byTopic.getOrDefault(partition.topicId(), Map.of()).values().forEach(served -> served.dispatcher.wake());
+        }
+    }
+
+    public void changed(QueueId queue) {
+        Served served =
+                byTopic.getOrDefault(queue.partition().topicId(), Map.of()).get(queue.group());
+        if (served != null) {
+            served.dispatcher.wake();
+        }
+    }
+
+    /** Ends all members of a topic that has been removed from this node. */
+    public void end(Topic topic, BrokerException reason) {
+        byTopic.getOrDefault(topic.id(), Map.of())
+                .values()
+                .forEach(served -> served.dispatcher.end(member -> true, reason));
+    }
+
+    /**
+     * Ends the streams of groups whose coordinator is now another node. Wakes the dispatchers of all other groups, so
+     * that they check their timeouts. Must be called several times a second.
+     */
+    public void review() {
+        throttles.removeOutdated();
+        searches.removeObsolete();
+        all().forEach(served -> context.host()
+                .refusalOfStreams(served.group)
+                .ifPresentOrElse(
+                        reason -> served.dispatcher.end(Membership.class::isInstance, reason),
+                        served.dispatcher::wake));
+    }
+
+    /** Ends all members and rejects new ones. */
+    public synchronized void endAll(BrokerException reason) {
+        closeReason = reason;
+        all().forEach(served -> served.dispatcher.end(member -> true, reason));
+    }
+
+    public Stream<Membership> streams(String group) {
+        return byTopic.values().stream()
+                .map(groups -> groups.get(group))
+                .filter(Objects::nonNull)
+                .flatMap(served -> served.members.stream())
+                .filter(Membership.class::isInstance)
+                .map(Membership.class::cast);
+    }
+
+    public List<MemberDescription> members(String group) {
+        return streams(group)
+                .map(Membership::describe)
+                .sorted(Comparator.comparing(MemberDescription::consumerId))
+                .toList();
+    }
+
+    /** Returns whether each of a group's streams for a topic has a selector. */
+    public boolean allHaveSelectors(String group, String topic) {
+        return streams(group)
+                .map(member -> member.request)
+                .filter(request -> request.topic().equals(topic))
+                .noneMatch(request -> request.selection().selector().isAll());
+    }
+
+    /** Returns whether a group's rate limit or concurrency limit holds messages back. */
+    public boolean isThrottled(String group) {
+        return throttles.find(group).filter(Throttle::isLimiting).isPresent();
+    }
+
+    /** Returns the number of open streams and waiting receive calls. */
+    public synchronized int count() {
+        return members;
+    }
+}

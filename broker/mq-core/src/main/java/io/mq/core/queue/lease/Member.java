@@ -1,0 +1,122 @@
+package io.mq.core.queue.lease;
+
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A consumer that waits for messages from a queue group: either a stream or a single receive call. Accessed only by the
+ * serialized tasks of its {@link Dispatcher}.
+ */
+public abstract class Member {
+    final QueueContext context;
+    public final WorkRequest request;
+    final long id;
+
+    /**
+     * Whether a lease command for this member is in flight. Only one is allowed at a time, because the member's credit
+     * depends on the messages that it already holds.
+     */
+    boolean hasLeaseInFlight;
+
+    /** The partitions in which the {@link LeasePlanner} has found nothing for this member's current request. */
+    final BitSet exhaustedPartitions = new BitSet();
+
+    /**
+     * The partitions whose due leases, delays and TTLs have been processed during the current request. The request does
+     * not wait for later ones, because in a busy queue something is always due.
+     */
+    final BitSet timeoutsProcessed = new BitSet();
+
+    private long reservedBytes;
+
+    Member(QueueContext context, WorkRequest request) {
+        this.context = context;
+        this.request = request;
+        this.id = context.random().nextLong();
+    }
+
+    /**
+     * The number of messages and bytes that a member can accept now. As in {@link LeaseDemand}, {@code held} is the
+     * number of messages already leased to the member. {@code isNewBatch} is true if the next message starts a new
+     * delivery batch, in which case that message may exceed {@code bytes}.
+     */
+    record MemberCredit(Member member, int messages, int bytes, int held, boolean isNewBatch) {
+        MemberCredit atMost(int messagesMax) {
+            return new MemberCredit(member, Math.min(messages, messagesMax), bytes, held, isNewBatch);
+        }
+
+        MemberCredit holdingNothing() {
+            return new MemberCredit(member, messages, bytes, 0, isNewBatch);
+        }
+
+        LeaseDemand demand(int messagesMax) {
+            Lease lease = new Lease(
+                    member.context.random().nextLong(),
+                    member.id,
+                    member.request.name(),
+                    member.lease().toMillis());
+            return new LeaseDemand(lease, messagesMax, bytes, held, isNewBatch, member.request.takesKeyRuns());
+        }
+    }
+
+    /** Reserves the memory for the member's selector, or throws {@code LIMIT_REACHED}. */
+    final void reserveMemory(Topic topic) {
+        Filter selector = request.selection().selector();
+        reservedBytes = selector.isAll()
+                ? 0
+                : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.emptyHeapBytes(selector);
+        context.memory().reserveSelection(reservedBytes);
+    }
+
+    final void releaseMemory() {
+        context.memory().chargeSelections(-reservedBytes);
+    }
+
+    /** Called before the dispatcher looks for messages, and so before each call to {@link #idle}. */
+    void beginStep() {}
+
+    /**
+     * Called while the isolation of a suspected poison message keeps messages from this member. Returns true if the
+     * messages that it holds evidently do not crash it, so that they need not count.
+     */
+    boolean isExemptFromIsolation(int held, boolean isLastAttempt) {
+        return false;
+    }
+
+    abstract MemberCredit credit(Topic topic);
+
+    abstract void leased(Topic topic, LeasedBatch.Share share);
+
+    /** Called when a lease command for this member has failed. The dispatcher may try again. */
+    abstract void leaseFailed(BrokerException reason);
+
+    /**
+     * Called when the dispatcher has nothing to lease to this member at the moment.
+     *
+     * @param mayComeSoon true if a partition has messages, but must first complete its current lease command or
+     *     test them against the selector
+     * @param miss present if a partition has messages that must first be downloaded from tiered storage
+     * @return true to keep waiting, false to be removed from the dispatcher
+     */
+    abstract boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss);
+
+    abstract void end(Topic topic, BrokerException reason);
+
+    final Duration lease() {
+        return request.lease()
+                .orElseGet(() -> context.state().settings(request.group()).lease());
+    }
+
+    final LeasedBatch leasedBatch(Topic topic, List<LeasedBatch.Share> shares) {
+        return new LeasedBatch(context, topic, lease(), shares, request.permissionCheck());
+    }
+}

@@ -1,0 +1,340 @@
+package io.mq.core.queue.lease;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.Lease;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.delivery.MemberDescription;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Kind;
+import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.lease.Member.MemberCredit;
+import io.mq.core.queue.settle.Token;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
+public final class Membership extends Member {
+    /**
+     * The size limit of a batch, unless the worker asks for more. It is small because a batch stays in memory until it
+     * is written to the socket, and many streams may have such a batch at once.
+     */
+    private static final int BYTES_MAX = 128 << 10;
+
+    /**
+     * After a disconnect, a worker's leases are shortened to this duration. It is long enough for the worker to
+     * reconnect and renew them.
+     */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /**
+     * How long the isolation of poison messages may delay a member with key affinity. Such a member may be waiting for
+     * more messages before it settles any.
+     */
+    private static final Duration ISOLATION_WAIT = Duration.ofSeconds(1);
+
+    private final Worker worker;
+    private final OptionalInt prefetch;
+    private final Instant joinedAt;
+
+    /** The partitions in which this member may hold leases. */
+    private final Set<Integer> partitions = new HashSet<>();
+
+    /**
+     * The suspected poison messages that were leased to this member and may still be unsettled. Each such message
+     * limits how many messages the member can hold in total.
+     */
+    private final List<Suspect> suspects = new ArrayList<>();
+
+    private volatile Dispatcher dispatcher;
+    private volatile boolean hasCredit = true;
+
+    private boolean hasLeaseFailed;
+
+    /** The drain in progress, or null. */
+    private Drain drain;
+
+    /** Null unless isolation has kept messages from this member since its last lease. */
+    private Stall stall;
+
+    private record Suspect(int partition, long offset, long leaseId, int heldMax, boolean isLastAttempt) {}
+
+    private record Stall(int held, long sinceNanos) {}
+
+    private static final class Drain {
+        final Runnable onDone;
+        final long startNanos;
+        boolean wasBusy;
+        boolean hasLeased;
+
+        Drain(Runnable onDone, long startNanos) {
+            this.onDone = onDone;
+            this.startNanos = startNanos;
+        }
+    }
+
+    /** How a stream ended, which determines what happens to its leased messages. */
+    public enum LeaveReason {
+        /** The consumer closed the stream normally. Its messages are released. */
+        FINISHED,
+        /** The consumer disconnected. Its leases are shortened to a brief grace period. */
+        GONE,
+        /** The consumer was redirected to another node. Its leases are unchanged. */
+        SENT_AWAY
+    }
+
+    /** @param prefetch the maximum number of unsettled messages; empty for the group's setting */
+    public Membership(QueueContext context, WorkRequest request, OptionalInt prefetch, Worker worker) {
+        super(context, request);
+        this.prefetch = prefetch;
+        this.worker = worker;
+        this.joinedAt = context.delivery().clock().instant();
+    }
+
+    public void servedBy(Dispatcher serving) {
+        dispatcher = serving;
+    }
+
+    public long streamId() {
+        return id;
+    }
+
+    /**
+     * Ends the consumer's previous stream, and expires the leases that never reached the consumer. They are not
+     * released, because a message that breaks every stream must use up its attempts. If the future fails, the leases
+     * expire by themselves.
+     *
+     * @param heldTokens a token from each leased batch that the consumer still holds
+     */
+    public CompletableFuture<?> replace(long previousStreamId, List<String> heldTokens) {
+        Bounds.require("held_tokens", heldTokens.size(), 0, QueueContext.MESSAGES_MAX);
+        Topic topic = dispatcher.topic();
+        Set<Long> held = heldTokens.stream()
+                .map(token -> Token.parse(token, topic).leaseId())
+                .collect(Collectors.toSet());
+        Predicate<Lease> isLost = lease -> lease.memberId() == previousStreamId && !held.contains(lease.id());
+        dispatcher.end(
+                member -> member.id == previousStreamId,
+                BrokerException.notLeading("the consumer has replaced this stream; use the new one"));
+        return context.host()
+                .nearlyCaughtUp(topic)
+                .thenComposeAsync(
+                        done -> expire(topic, previousStreamId, isLost),
+                        context.delivery().executor());
+    }
+
+    private CompletableFuture<?> expire(Topic topic, long memberId, Predicate<Lease> which) {
+        return QueueContext.all(IntStream.range(0, topic.partitions())
+                .mapToObj(partition -> backlog(topic, partition))
+                .flatMap(Optional::stream)
+                .filter(backlog -> backlog.heldBy(memberId) > 0)
+                .map(backlog -> context.settleAll(
+                        topic,
+                        backlog.id(),
+                        backlog.leasedUnder(which).stream()
+                                .map(item -> settlement(item, SettlementAction.RENEW, Duration.ZERO))
+                                .toList()))
+                .toList());
+    }
+
+    private static MessageSettlement settlement(Item leased, SettlementAction action, Duration delay) {
+        return new MessageSettlement(
+                leased.offset(), leased.lease().orElseThrow().id(), action, Optional.of(delay), "");
+    }
+
+    /** Signals that the worker can accept more messages. */
+    public void resume() {
+        dispatcher.wake();
+    }
+
+    /**
+     * Reports when the worker has used its credit or received all messages that are ready. Until then, the worker must
+     * call {@link #resume} whenever it stops being {@linkplain Worker#isBusy busy}. Only one drain may be in progress.
+     *
+     * @param onDone runs like a method of {@link Worker}, while no message is on its way to the worker
+     */
+    public void drain(Runnable onDone) {
+        dispatcher.whenCaughtUp(() -> {
+            exhaustedPartitions.clear();
+            timeoutsProcessed.clear();
+            drain = new Drain(onDone, context.nanoTime());
+        });
+    }
+
+    public void leave(LeaveReason leaveReason) {
+        dispatcher.remove(this, topic -> {
+            // After a disconnect, shorten the leases only if the worker has no other stream. A dead connection may be
+            // detected long after the worker has reconnected.
+            if (leaveReason == LeaveReason.FINISHED
+                    || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
+                partitions.forEach(partition -> backlog(topic, partition)
+                        .ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
+            }
+        });
+    }
+
+    /** Runs a task that must not block, once an earlier {@link #leave} has taken effect. */
+    public void afterLeaving(Runnable task) {
+        dispatcher.afterPendingTasks(task);
+    }
+
+    private void releaseOrShortenLeases(Topic topic, Backlog backlog, LeaveReason leaveReason) {
+        boolean isGone = leaveReason == LeaveReason.GONE;
+        long graceEnd = context.now() + GRACE.toMillis();
+        context.settleInBackground(
+                topic,
+                backlog.id(),
+                backlog.leasedUnder(lease -> lease.memberId() == id).stream()
+                        .filter(item -> !isGone || item.time() > graceEnd)
+                        .map(item ->
+                                settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, GRACE))
+                        .toList());
+    }
+
+    private Optional<Backlog> backlog(Topic topic, int partition) {
+        return context.state().backlog(request.group(), topic, partition);
+    }
+
+    /**
+     * Computes how many more messages the member can accept. Its unsettled messages are counted in the replicated
+     * backlogs rather than in this object, because the consumer may settle them through any node.
+     */
+    @Override
+    MemberCredit credit(Topic topic) {
+        int held = 0;
+        for (Iterator<Integer> each = partitions.iterator(); each.hasNext(); ) {
+            int there = backlog(topic, each.next())
+                    .map(backlog -> backlog.heldBy(id))
+                    .orElse(0);
+            if (there == 0) {
+                each.remove();
+            }
+            held += there;
+        }
+        suspects.removeIf(suspect -> !holds(topic, suspect));
+        int heldMax = prefetch.orElseGet(
+                () -> context.state().settings(request.group()).prefetch());
+        int capacity = Math.min(Math.min(worker.availableCredit(), heldMax - held), QueueContext.MESSAGES_MAX);
+        int isolated = capacity;
+        for (Suspect suspect : suspects) {
+            isolated = Math.min(isolated, suspect.heldMax - held);
+        }
+        boolean isExempt = capacity > 0
+                && isolated <= 0
+                && request.selection().hasKeyAffinity()
+                && isExemptFromIsolation(held, suspects.stream().anyMatch(Suspect::isLastAttempt));
+        hasCredit = isExempt || isolated > 0;
+        int bytes = Math.max(BYTES_MAX, worker.availableBytes());
+        return new MemberCredit(this, isExempt ? capacity : isolated, bytes, held, true);
+    }
+
+    @Override
+    boolean isExemptFromIsolation(int held, boolean isLastAttempt) {
+        if (stall == null || stall.held != held) {
+            stall = new Stall(held, context.nanoTime());
+        }
+        long stalledNanos = context.nanoTime() - stall.sinceNanos;
+        boolean hasWaited = stalledNanos > ISOLATION_WAIT.toNanos();
+        // A consumer normally drains when it has nothing left to process. A wrong guess on the last attempt could
+        // dead-letter a harmless message, so that case needs both the wait and the drain.
+        boolean hasAsked = drain != null && !drain.hasLeased;
+        boolean isIdle = isLastAttempt ? hasWaited && hasAsked : hasWaited || hasAsked;
+        return (isIdle && request.selection().hasKeyAffinity()) || stalledNanos > lease().toNanos();
+    }
+
+    private boolean holds(Topic topic, Suspect suspect) {
+        return backlog(topic, suspect.partition)
+                .flatMap(backlog -> backlog.find(suspect.offset))
+                .filter(item -> item.status() == Status.LEASED)
+                .flatMap(Item::lease)
+                .filter(lease -> lease.id() == suspect.leaseId)
+                .isPresent();
+    }
+
+    @Override
+    void leased(Topic topic, LeasedBatch.Share share) {
+        hasLeaseFailed = false;
+        if (share.granted().isEmpty()) {
+            return;
+        }
+        stall = null;
+        if (drain != null) {
+            drain.hasLeased = true;
+        }
+        int partition = share.queue().partition().partition();
+        partitions.add(partition);
+        for (Granted each : share.granted()) {
+            if (each.heldMax() < Integer.MAX_VALUE) {
+                suspects.add(new Suspect(partition, each.offset(), share.leaseId(), each.heldMax(), each.isAlone()));
+            }
+        }
+        // A compact response relies on getting only one share, whose messages have the same partition and lease id.
+        worker.take(leasedBatch(topic, List.of(share)));
+    }
+
+    /** Ends the stream only on a permanent failure. A stream survives an election or a full disk. */
+    @Override
+    void leaseFailed(BrokerException reason) {
+        hasLeaseFailed = true;
+        Kind kind = reason.reason().kind();
+        if (kind == Kind.DATA_LOSS || kind == Kind.INTERNAL || reason.reason() == Reason.JOURNAL_FAILED) {
+            dispatcher.remove(this, topic -> end(topic, reason));
+        }
+    }
+
+    @Override
+    void beginStep() {
+        if (drain != null) {
+            // A worker that becomes free in the middle of a step may have been passed over.
+            drain.wasBusy = worker.isBusy();
+        }
+    }
+
+    @Override
+    boolean idle(Topic topic, boolean mayComeSoon, Optional<SegmentNotCachedException> miss) {
+        if (drain == null || drain.wasBusy || worker.isBusy()) {
+            return true;
+        }
+        boolean mayRecover = (hasLeaseFailed || miss.isPresent())
+                && context.nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
+        if (!(mayComeSoon || mayRecover) || credit(topic).messages() <= 0) {
+            drain.onDone.run();
+            drain = null;
+            hasLeaseFailed = false;
+        }
+        return true;
+    }
+
+    @Override
+    void end(Topic topic, BrokerException reason) {
+        worker.end(reason);
+    }
+
+    /** Returns whether the member had credit when the dispatcher last had messages to distribute. Thread-safe. */
+    public boolean hasCredit() {
+        return hasCredit;
+    }
+
+    MemberDescription describe() {
+        return new MemberDescription(request.name(), request.client(), request.topic(), joinedAt, Map.of());
+    }
+}

@@ -1,0 +1,202 @@
+package io.mq.core.queue.lease;
+
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.Granted;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.context.StateMemory;
+import io.mq.core.queue.lease.LeasePlanner.Proposal;
+import io.mq.core.queue.lease.Member.MemberCredit;
+import io.mq.core.read.ReadResult;
+import io.mq.core.storage.cache.SegmentNotCachedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Plans the lease commands of one partition while no member has a {@link Selection}. These commands ask only for numbers
+ * of messages, and the state machine leases the oldest. Confined to the dispatcher's executor, and may block on the disk.
+ */
+final class PlainLeasePlanner {
+    /**
+     * Above this number of blocked messages in a partition, the planner spreads the ready messages evenly over the
+     * members instead of filling batches. In such a partition, only a few messages become ready at a time, and full
+     * batches would leave most members idle.
+     */
+    private static final int BLOCKED_FEW = 100;
+
+    private final QueueContext context;
+    private final QueueId queue;
+    private final Collection<Member> members;
+
+    /**
+     * When the planner first found that every member holds too many messages to receive the partition's next
+     * message; empty if that is not the case. This happens with a suspected poison message, which may go only to a
+     * lightly loaded member.
+     */
+    private OptionalLong noEligibleMemberSince = OptionalLong.empty();
+
+    /**
+     * The messages that the partition has available for leasing.
+     *
+     * @param unread the number of additional messages that the queue may read ahead from the log
+     * @param fairShare the partition's ready and unread messages divided by the number of members; at least 1
+     */
+    private record Supply(BacklogSummary summary, int unread, int fairShare) {
+        int messages() {
+            return Math.min(summary.ready() + unread, summary.allowance());
+        }
+    }
+
+    /** @param members a live view of the dispatcher's members */
+    PlainLeasePlanner(QueueContext context, QueueId queue, Collection<Member> members) {
+        this.context = context;
+        this.queue = queue;
+        this.members = members;
+    }
+
+    /**
+     * Submits a command, unless no member may receive the next message. A failure to read yields a failed proposal.
+     *
+     * @param unread the partition's {@code Intake.capacity}
+     * @param withCredit loses a member that must get no other messages, so that it can receive a suspected poison message
+     * @param hasMissed whether the partition's last attempt ended in a cache miss
+     */
+    Optional<Proposal> propose(
+            Topic topic,
+            BacklogSummary summary,
+            int unread,
+            List<MemberCredit> withCredit,
+            GroupSettings settings,
+            int permits,
+            boolean hasMissed) {
+        Supply supply = new Supply(summary, unread, fairShare(summary));
+        List<MemberCredit> chosen = choose(supply, withCredit, settings, permits);
+        if (chosen.isEmpty()) {
+            return Optional.empty();
+        }
+        List<LeaseDemand> demands = new ArrayList<>();
+        int shareMax = Math.max(supply.fairShare, supply.messages() / chosen.size());
+        for (MemberCredit credit : chosen) {
+            // Let the last member take all remaining messages, up to its credit. The exact number of ready messages is
+            // not known until the command is applied.
+            boolean takesAll = demands.size() == chosen.size() - 1;
+            demands.add(credit.demand(takesAll ? credit.messages() : Math.min(credit.messages(), shareMax)));
+        }
+        return Optional.of(
+                new Proposal(chosen, demands, submit(topic, supply, demands, settings.retries(), hasMissed)));
+    }
+
+    /** Must be called for each lease command of the partition, whichever planner has proposed it. */
+    void endIsolationWait() {
+        noEligibleMemberSince = OptionalLong.empty();
+    }
+
+    private int fairShare(BacklogSummary summary) {
+        if (summary.blocked() > BLOCKED_FEW) {
+            return 1;
+        }
+        long each = (summary.ready() + context.intake().unread(queue, summary.next())) / Math.max(1, members.size());
+        return (int) Math.max(1, Math.min(each, QueueContext.MESSAGES_MAX));
+    }
+
+    /**
+     * Chooses the members that the partition's next lease command serves. If
+     * there are enough messages for all members, the command gives full batches to a few members, and later commands
+     * serve the rest. This is cheaper than a small batch for every member, because each batch has the overhead of
+     * dozens of messages.
+     */
+    private List<MemberCredit> choose(
+            Supply supply, List<MemberCredit> withCredit, GroupSettings settings, int permits) {
+        List<MemberCredit> fitting = new ArrayList<>();
+        int left = supply.messages();
+        int permitsLeft = permits;
+        for (MemberCredit credit : withCredit) {
+            if (credit.held() < supply.summary.heldMax()) {
+                MemberCredit permitted = credit.atMost(permitsLeft);
+                fitting.add(permitted);
+                permitsLeft -= permitted.messages();
+                left -= Math.min(credit.messages(), supply.fairShare);
+                if (left <= 0 || permitsLeft == 0 || fitting.size() == QueueContext.MESSAGES_MAX) {
+                    break;
+                }
+            }
+        }
+        if (!fitting.isEmpty()) {
+
+            return fitting;
+        }
+        // The next message is a suspected poison message, and every member holds too many messages to receive it. Stop
+        // leasing to the least loaded member until it has settled enough of its messages. After one lease duration,
+        // give it the suspect anyway: the messages that it has held for so long evidently do not crash it.
+        MemberCredit leastLoaded = Collections.min(withCredit, Comparator.comparingInt(MemberCredit::held));
+        withCredit.remove(leastLoaded);
+        long since = noEligibleMemberSince.orElse(context.nanoTime());
+        noEligibleMemberSince = OptionalLong.of(since);
+        boolean isOverdue = context.nanoTime() - since
+                > Math.min(
+                        settings.lease().toNanos(), leastLoaded.member().lease().toNanos());
+        return isOverdue && leastLoaded.isNewBatch()
+                ? List.of(leastLoaded.holdingNothing().atMost(permits))
+                : List.of();
+    }
+
+    private CompletableFuture<List<List<Granted>>> submit(
+            Topic topic, Supply supply, List<LeaseDemand> demands, RetryPolicy retries, boolean hasMissed) {
+        try {
+            Optional<SegmentNotCachedException> miss = findDownloadOfFirstReady(topic, hasMissed);
+            if (miss.isPresent()) {
+                return CompletableFuture.failedFuture(miss.get());
+            }
+            int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - supply.summary.ready();
+            int readAhead = context.memory().mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED;
+            int wanted = Math.min(supply.unread, Math.max(missing, readAhead));
+            Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission ->
+                    context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, demands));
+            boolean hasOtherWork = supply.summary.ready() > 0 || supply.summary.isDue();
+            if (missing <= 0 || wanted <= 0) {
+                return submit.apply(Admission.NONE);
+            }
+            ReadResult<CompletableFuture<List<List<Granted>>>> admitted =
+                    context.intake().admit(topic, queue, supply.summary, wanted, hasOtherWork, submit);
+            return admitted instanceof ReadResult.Downloading<?> downloading
+                    ? CompletableFuture.failedFuture(downloading.miss())
+                    : admitted.orThrow();
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Returns the download that the first ready message needs, if it needs one. Finding that message can
+     * scan the backlog, so a partition without tiered segments is checked only after a cache miss. For a redriven
+     * message stored in a tiered dead-letter topic, the first miss therefore occurs at its delivery.
+     */
+    private Optional<SegmentNotCachedException> findDownloadOfFirstReady(Topic topic, boolean hasMissed) {
+        boolean isTiered = context.state()
+                .log(queue.partition())
+                .filter(log -> log.tier().bytes() > 0)
+                .isPresent();
+        if (!isTiered && !hasMissed) {
+            return Optional.empty();
+        }
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.list(Status.READY, 0, 1).stream().findFirst())
+                .flatMap(first -> context.records().findDownload(first.content()));
+    }
+}

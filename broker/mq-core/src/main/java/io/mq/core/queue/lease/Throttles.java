@@ -1,0 +1,36 @@
+package io.mq.core.queue.lease;
+
+import io.mq.core.error.BrokerException;
+import io.mq.core.queue.context.QueueContext;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The throttles of the queue groups that this node coordinates. They outlive the groups' members. Thread-safe. */
+final class Throttles {
+    private final QueueContext context;
+    private final Map<String, Throttle> byGroup = new ConcurrentHashMap<>();
+
+    Throttles(QueueContext context) {
+        this.context = context;
+    }
+
+    /** Returns the throttle of a group that has limits, or throws unless this node is the group's coordinator. */
+    Throttle require(String group) {
+        long since = context.host()
+                .coordinatorSinceNanos(group)
+                .orElseThrow(
+                        () -> BrokerException.notLeading("only its coordinator serves a group with limits; retry"));
+        return byGroup.compute(
+                group,
+                (name, known) -> known != null && known.isCurrent() ? known : new Throttle(context, group, since));
+    }
+
+    Optional<Throttle> find(String group) {
+        return Optional.ofNullable(byGroup.get(group));
+    }
+
+    void removeOutdated() {
+        byGroup.values().removeIf(throttle -> !throttle.isCurrent());
+    }
+}

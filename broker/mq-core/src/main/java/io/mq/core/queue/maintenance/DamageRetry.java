@@ -1,0 +1,157 @@
+package io.mq.core.queue.maintenance;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Item;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.settle.Copier;
+import io.mq.core.read.ReadResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Returns the damaged messages of one queue to delivery once they are readable again, and drops those that a restore or
+ * recovery has reported as lost. It cycles through them in steps, which must run one after another on a thread that may
+ * block on the disk.
+ */
+final class DamageRetry {
+    private final QueueContext context;
+    private volatile long position;
+
+    /** Whether the current cycle has met a message that is still unreadable. */
+    private volatile boolean hasMetDamage;
+
+    private volatile boolean wasLastCycleSound;
+
+    DamageRetry(QueueContext context) {
+        this.context = context;
+    }
+
+    /** Returns whether the remaining messages only wait for room in the queue. */
+    boolean isRepaired() {
+        return wasLastCycleSound && !hasMetDamage;
+    }
+
+    /** Examines the next damaged messages. The result is true if any of them has returned. */
+    CompletableFuture<Boolean> step(Topic topic, Backlog backlog) {
+        return context.downloadAndSubmit(() -> examine(topic, backlog)).whenComplete((hasMore, failure) -> {
+            if (failure != null) {
+                hasMetDamage = true;
+                // A failing download must not hide the later messages.
+                position = backlog.find(position).map(Item::end).orElse(0L);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> examine(Topic topic, Backlog backlog) {
+        List<Item> items = backlog.damaged(position, QueueContext.MESSAGES_MAX);
+        int readsLeft = QueueContext.MESSAGES_MAX;
+        for (int i = 0; i < items.size(); i++) {
+            Item item = items.get(i);
+            if (isReportedLost(backlog, item)) {
+                hasMetDamage = true;
+                List<Item> lost = Stream.concat(
+                                Stream.of(item),
+                                items.stream().skip(i + 1L).takeWhile(next -> isReportedLost(backlog, next)))
+                        .toList();
+                position = lost.get(lost.size() - 1).end();
+                return new Copier(context).skipMissing(topic, backlog.id(), lost);
+            }
+            boolean isRange = item.rangeEnd().isPresent();
+            position = Math.max(position, item.offset());
+            while (position < item.end()) {
+                Place place = isRange ? new Place(backlog.id().partition(), position) : item.content();
+                if (isRange && skipGap(place) > position) {
+                    // The gap has merged with adjacent damage, which may still be repaired.
+                    hasMetDamage = true;
+                    position = Math.min(item.end(), skipGap(place));
+                    return new Copier(context)
+                            .skipMissing(topic, backlog.id(), List.of(item.part(place.offset(), position)));
+                }
+                if (isReadable(place)) {
+                    return isRange
+                            ? readmit(topic, backlog, item)
+                            : free(topic, backlog, items.subList(i, items.size()));
+                }
+                if (isPublishedReadable(backlog, item)) {
+                    // The next step finds the new copy readable.
+                    return new Copier(context).keep(topic, backlog, () -> List.of(item));
+                }
+                hasMetDamage = true;
+                position = isRange
+                        ? Math.min(item.end(), context.records().damaged().endOf(place))
+                        : item.end();
+                if (--readsLeft == 0) {
+                    return CompletableFuture.completedFuture(false);
+                }
+            }
+        }
+        position = 0;
+        wasLastCycleSound = !hasMetDamage;
+        hasMetDamage = false;
+        return CompletableFuture.completedFuture(false);
+    }
+
+    private boolean isReportedLost(Backlog backlog, Item item) {
+        return isInDeclaredGap(item) && !isPublishedReadable(backlog, item);
+    }
+
+    private boolean isPublishedReadable(Backlog backlog, Item item) {
+        return context.records()
+                .readPublished(backlog.id(), item)
+                .unlessDamaged()
+                .isPresent();
+    }
+
+    private boolean isInDeclaredGap(Item item) {
+        return skipGap(item.content()) - item.content().offset() >= item.count();
+    }
+
+    /** Returns the end of the declared gap that contains a record, or else the record's offset. */
+    private long skipGap(Place place) {
+        return context.state()
+                .log(place.log())
+                .map(log -> log.tier().skipGap(place.offset()))
+                .orElse(place.offset());
+    }
+
+    private boolean isReadable(Place place) {
+        ReadResult<?> read = context.records().peek(place);
+        return read.isGone() || read.unlessDamaged().isPresent();
+    }
+
+    private CompletableFuture<Boolean> readmit(Topic topic, Backlog backlog, Item range) {
+        QueueId queue = backlog.id();
+        RetryPolicy retries = context.state().settings(queue.group()).retries();
+        BacklogSummary summary = backlog.summary(context.now(), retries);
+        return context.intake().readmit(topic, queue, summary, position, range.end(), admission -> {
+            if (admission.to() == admission.from()) {
+                // The queue may be full of messages that a later damaged one blocks.
+                position = range.end();
+                return CompletableFuture.completedFuture(false);
+            }
+            position = admission.to();
+            return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
+                    .thenApply(none -> true);
+        });
+    }
+
+    /** Frees the first message, and the following ones that were read together with it. */
+    private CompletableFuture<Boolean> free(Topic topic, Backlog backlog, List<Item> items) {
+        List<MessageSettlement> freed = items.stream()
+                .takeWhile(item -> item.offset() == position
+                        || (item.rangeEnd().isEmpty() && context.records().isCached(item.content())))
+                .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.FREE))
+                .toList();
+        position = freed.get(freed.size() - 1).offset() + 1;
+        return context.settle(topic, backlog.id(), freed).thenApply(states -> true);
+    }
+}

@@ -1,0 +1,279 @@
+package io.mq.core.queue.maintenance;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.Item;
+import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.deletion.Deletion;
+import io.mq.core.deletion.DeletionReason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.context.PartitionStalls;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.context.Subject;
+import io.mq.core.queue.settle.Copier;
+import io.mq.core.state.StateView;
+import io.mq.core.storage.SegmentLog;
+import io.mq.core.task.BackgroundTask;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The periodic queue maintenance that a partition's leader performs even without consumers. It expires leases, delays
+ * and TTLs, writes dead letters, advances redrives, reads ahead to keep the statistics accurate, and appends scheduled
+ * messages when they are due.
+ */
+public final class QueueMaintenance {
+    private static final Logger LOG = System.getLogger(QueueMaintenance.class.getName());
+
+    /**
+     * The number of ready messages that a queue reads before workers ask for them. Reading ahead reveals which messages
+     * are blocked, filtered out or expired.
+     */
+    private static final int READ_AHEAD = 1000;
+
+    /**
+     * The maximum number of queues for which one maintenance pass starts the first read-ahead. The limit is needed
+     * because each pending read uses about 2 kB of heap outside the memory budget.
+     */
+    private static final int FIRST_READS_MAX = 256;
+
+    /** Damaged messages are checked often, because {@code DamagedRecords} answers most checks without a read. */
+    private static final long DAMAGE_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final QueueContext context;
+    private final Copier copier;
+    private final QueueTask timeouts;
+    private final QueueTask readingAhead;
+    private final QueueTask deadLettering;
+    private final QueueTask scheduling;
+    private final QueueTask starting;
+    private final QueueTask retrying;
+    private final BackgroundTask damage;
+
+    /** The queues that have damaged messages. This field and the next are accessed only by {@link #step}. */
+    private Map<QueueId, DamageRetry> damageRetries = Map.of();
+
+    private long damageRetryNanos;
+
+    /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
+    private Set<QueueId> openCircuits = Set.of();
+
+    public QueueMaintenance(QueueContext context) {
+        this.context = context;
+        this.copier = new Copier(context);
+        this.timeouts = new QueueTask(context, "leases, delays and redrives do not advance");
+        this.readingAhead = new QueueTask(context, "a queue cannot read its next messages");
+        this.deadLettering = new QueueTask(context, "dead letters cannot be written");
+        this.scheduling = new QueueTask(context, "due messages cannot be appended");
+        this.starting = new QueueTask(context, "a queue group cannot start in added partitions");
+        this.retrying = new QueueTask(context, "damaged messages cannot be read again");
+        this.damage = context.host().tasks().add("damaged messages cannot be delivered");
+        this.damageRetryNanos = context.nanoTime();
+    }
+
+    /** Returns whether earlier passes have finished their work on timeouts, due messages and dead letters. */
+    public boolean isIdle() {
+        return timeouts.isIdle() && scheduling.isIdle() && readingAhead.isIdle() && deadLettering.isIdle();
+    }
+
+    /** Returns how often passes have started such work. */
+    public long starts() {
+        return timeouts.starts() + scheduling.starts() + readingAhead.starts() + deadLettering.starts();
+    }
+
+    /** Runs one maintenance pass. Must be called periodically. The interval determines the precision of delays. */
+    public synchronized void step() {
+        StateView state = context.state();
+        context.memory().measure();
+        Set<QueueId> openCircuitsNow = new HashSet<>();
+        long nowNanos = context.nanoTime();
+        boolean retriesDamage = nowNanos - damageRetryNanos >= 0;
+        Map<QueueId, DamageRetry> damageRetriesNow = new HashMap<>();
+        int firstReads = 0;
+        for (String group : state.queueGroups()) {
+            for (Topic topic : state.topicsOf(group)) {
+                for (int partition = 0; partition < topic.partitions(); partition++) {
+                    if (!context.host().leads(topic, partition)) {
+                        continue;
+                    }
+                    Optional<Backlog> backlog = state.storedBacklog(group, topic, partition);
+                    if (backlog.isEmpty()
+                            && firstReads < FIRST_READS_MAX
+                            && wantsFirstRead(group, topic, topic.partition(partition))) {
+                        firstReads++;
+                        backlog = state.backlog(group, topic, partition);
+                    }
+                    backlog.ifPresent(present -> maintain(topic, present, openCircuitsNow));
+                    if (retriesDamage && backlog.isPresent()) {
+                        retryDamage(topic, backlog.get(), damageRetriesNow);
+                    }
+                }
+                startInAddedPartitions(group, topic);
+            }
+        }
+        openCircuits = openCircuitsNow;
+        if (retriesDamage) {
+            damageRetries = damageRetriesNow;
+            damageRetryNanos = nowNanos + DAMAGE_RETRY_NANOS;
+        }
+        appendDueMessages(state);
+    }
+
+    private void retryDamage(Topic topic, Backlog backlog, Map<QueueId, DamageRetry> retries) {
+        Subject subject = new Subject(topic, backlog.id());
+        List<Item> first = backlog.damaged(0, 1);
+        if (!first.isEmpty()) {
+            DamageRetry retry = damageRetries.getOrDefault(backlog.id(), new DamageRetry(context));
+            retries.put(backlog.id(), retry);
+            retrying.start(subject, () -> retry.step(topic, backlog));
+        }
+        if (!first.isEmpty() && !retries.get(backlog.id()).isRepaired()) {
+            damage.blocked(
+                    subject,
+                    "the first is parked at offset %d; restore their file or object, or skip them"
+                            .formatted(first.get(0).offset()));
+        } else if (damageRetries.containsKey(backlog.id())) {
+            damage.succeeded(subject);
+        }
+    }
+
+    private void appendDueMessages(StateView state) {
+        long now = context.now();
+        state.delayIndexes()
+                .filter(delayIndex -> delayIndex.hasWork(now))
+                .map(delayIndex -> delayIndex.log().main())
+                .forEach(partition -> state.topic(partition.topicId())
+                        .filter(topic -> partition.partition() < topic.partitions()
+                                && context.host().leads(topic, partition.partition()))
+                        .ifPresent(topic -> scheduling.start(
+                                new Subject(topic.name(), partition, ""),
+                                () -> new DueMessages(context, topic, partition).publish())));
+    }
+
+    private boolean wantsFirstRead(String group, Topic topic, PartitionId partition) {
+        return context.memory().mayReadAhead()
+                && context.state()
+                        .offset(group, partition)
+                        .flatMap(begin -> context.state()
+                                .log(partition)
+                                .filter(log -> isWorthReading(topic, log, Math.max(begin.offset(), log.start()))))
+                        .isPresent();
+    }
+
+    /**
+     * Stores the group's start offsets in partitions that were added to the topic. Only the group coordinator does
+     * this, because offsets are also missing while a group is being created or deleted. Other nodes cannot distinguish
+     * those cases from a new partition.
+     */
+    private void startInAddedPartitions(String group, Topic topic) {
+        if (!context.state().hasOffsetsInAllPartitions(group, topic)
+                && context.host().refusalOfStreams(group).isEmpty()) {
+            starting.start(
+                    "topic '%s' in group '%s'".formatted(topic.name(), group),
+                    () -> context.host().startInAddedPartitions(group, topic).thenApply(begun -> false));
+        }
+    }
+
+    private void maintain(Topic topic, Backlog backlog, Set<QueueId> openCircuitsNow) {
+        QueueId queue = backlog.id();
+        RetryPolicy retries = context.state().settings(queue.group()).retries();
+        BacklogSummary summary = backlog.summary(context.now(), retries);
+        Subject subject = new Subject(topic, queue);
+        if (summary.isDue() && (hasTimers(backlog) || !isExpiryHeld(topic))) {
+            timeouts.start(subject, () -> advance(topic, queue, retries, Admission.NONE));
+        }
+        if (readAhead(topic, queue, summary) > 0) {
+            readingAhead.start(subject, () -> admit(topic, backlog, retries));
+        }
+        if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
+            deadLettering.start(subject, () -> copier.writeDeadLetters(topic, backlog));
+        }
+        if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
+            LOG.log(
+                    Level.WARNING,
+                    "Queue group ''{0}'': {1}",
+                    queue.group(),
+                    PartitionStalls.circuitOpen(topic, queue));
+        }
+    }
+
+    private static boolean hasTimers(Backlog backlog) {
+        return backlog.count(Status.LEASED) + backlog.count(Status.DELAYED) > 0
+                || backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
+    }
+
+    /** After a restore, an idle queue keeps its expired messages, so that an operator can still raise the TTL. */
+    private boolean isExpiryHeld(Topic topic) {
+        return context.host()
+                .deletions()
+                .findHold(Deletion.inTopic(DeletionReason.RETENTION, topic, "expired messages"))
+                .isPresent();
+    }
+
+    private int readAhead(Topic topic, QueueId queue, BacklogSummary summary) {
+        int wanted = Math.min(READ_AHEAD - summary.ready(), context.intake().capacity(queue, summary));
+        if (wanted <= 0 || !context.memory().mayReadAhead()) {
+            return 0;
+        }
+        Optional<SegmentLog> log = context.state().log(queue.partition());
+        return log.isPresent() && isWorthReading(topic, log.get(), summary.next()) ? wanted : 0;
+    }
+
+    /**
+     * Statistics alone do not justify a download. With {@code keep_unsettled}, however, retention waits until the queue
+     * has passed its expired and filtered messages.
+     */
+    private boolean isWorthReading(Topic topic, SegmentLog log, long offset) {
+        return offset < log.end()
+                && !isExpiryHeld(topic)
+                && (topic.config().get(TopicSetting.KEEP_UNSETTLED).orElse(false)
+                        || log.tier().findEvicted(offset).isEmpty());
+    }
+
+    private CompletableFuture<Boolean> admit(Topic topic, Backlog backlog, RetryPolicy retries) {
+        QueueId queue = backlog.id();
+        BacklogSummary summary = backlog.summary(context.now(), retries);
+        int wanted = readAhead(topic, queue, summary);
+        if (wanted == 0) {
+            // The memory budget for queue state was used up while this task waited. Submit nothing, because even an
+            // empty command would create a backlog, which needs memory.
+            return CompletableFuture.completedFuture(false);
+        }
+        return context.intake()
+                .admit(topic, queue, summary, wanted, false, admission -> advance(topic, queue, retries, admission))
+                .orThrow();
+    }
+
+    private CompletableFuture<Boolean> advance(Topic topic, QueueId queue, RetryPolicy retries, Admission admission) {
+        return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
+                .thenApply(none -> false);
+    }
+
+    /** @param retention the task that reports failed copies */
+    public RetentionCopies copiesFor(BackgroundTask retention) {
+        return new RetentionCopies(context, retention);
+    }
+
+    /**
+     * Completes when the topic can be deleted safely. A dead-letter topic may hold the only records of redriven
+     * messages, and those records are copied first.
+     */
+    public CompletableFuture<Void> prepareDeletion(Topic topic) {
+        return DeadLetterDeletion.prepare(context, topic);
+    }
+}

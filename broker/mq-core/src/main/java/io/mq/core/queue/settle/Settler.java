@@ -1,0 +1,166 @@
+package io.mq.core.queue.settle;
+
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.Topic;
+import io.mq.core.queue.context.QueueContext;
+import io.mq.core.queue.context.StateMemory;
+import io.mq.core.queue.settle.Settlement.Result;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Groups consumers' settlements by partition and submits them as commands. Thread-safe and non-blocking. */
+public final class Settler {
+    /**
+     * When the failure reasons in one command exceed this many characters, further settlements go into a new command.
+     * This keeps each command small enough for the smallest configurable journal.
+     */
+    private static final int REASON_CHARS_MAX = 100_000;
+
+    private final QueueContext context;
+    private final Copier copier;
+
+    public Settler(QueueContext context) {
+        this.context = context;
+        this.copier = new Copier(context);
+    }
+
+    /** The settlements for one command, with their positions in the results. */
+    private static final class Bundle {
+        final List<MessageSettlement> messageSettlements = new ArrayList<>();
+        final List<Integer> positions = new ArrayList<>();
+        int reasonChars;
+
+        void add(MessageSettlement settlement, int position) {
+            messageSettlements.add(settlement);
+            positions.add(position);
+            reasonChars += settlement.reason().length();
+        }
+    }
+
+    /** Returns one result for each message, so an ack of several messages has several results. */
+    public CompletableFuture<List<Result>> settle(Topic topic, String group, List<Settlement> settlements) {
+        Result[] results = new Result[Settlement.countMessages(settlements)];
+        Map<PartitionId, Bundle> bundles = new HashMap<>();
+        List<CompletableFuture<Void>> submitted = new ArrayList<>();
+        int position = 0;
+        for (Settlement requested : settlements) {
+            int count = 1 + requested.following();
+            try {
+                Token token = Token.parse(requested.token(), topic);
+                MessageSettlement first = requested.toMessageSettlement(token);
+                Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
+                bundle.add(first, position);
+                for (int i = 1; i < count; i++) {
+                    bundle.add(
+                            new MessageSettlement(first.offset() + i, first.leaseId(), first.action()), position + i);
+                }
+                if (bundle.reasonChars > REASON_CHARS_MAX) {
+                    submitted.add(submit(
+                            topic, new QueueId(group, token.partition()), bundles.remove(token.partition()), results));
+                }
+            } catch (BrokerException e) {
+                Arrays.fill(results, position, position + count, Result.of(e));
+            }
+            position += count;
+        }
+        bundles.forEach(
+                (partition, bundle) -> submitted.add(submit(topic, new QueueId(group, partition), bundle, results)));
+        return QueueContext.all(submitted).thenApply(done -> List.of(results));
+    }
+
+    private CompletableFuture<Void> submit(Topic topic, QueueId queue, Bundle bundle, Result[] results) {
+        return settleWithinMemory(topic, queue, bundle)
+                .thenCompose(states -> afterDeadLettering(topic, queue, states))
+                .handle((states, failure) -> {
+                    // The messages share one error, so that the response to an ack range need not repeat it.
+                    Result failed = null;
+                    for (int i = 0; i < bundle.positions.size(); i++) {
+                        Optional<DeliveryState> state = failure == null ? states.get(i) : Optional.empty();
+                        if (state.isEmpty() && failed == null) {
+                            failed = Result.of(
+                                    failure == null
+                                            ? leaseLost()
+                                            : Failures.toBrokerException(failure, "the message cannot be settled"));
+                        }
+                        results[bundle.positions.get(i)] = state.isPresent() ? Result.of(state.get()) : failed;
+                    }
+                    return null;
+                });
+    }
+
+    /**
+     * Submits settlements after dropping any reasons that exceed the memory budget. A settlement is therefore never
+     * rejected for lack of memory.
+     */
+    private CompletableFuture<List<Optional<DeliveryState>>> settleWithinMemory(
+            Topic topic, QueueId queue, Bundle bundle) {
+        List<MessageSettlement> settlements = bundle.messageSettlements;
+        if (bundle.reasonChars == 0) {
+            return context.settle(topic, queue, settlements);
+        }
+        StateMemory.Claim claim = context.memory().claim();
+        try {
+            List<MessageSettlement> fitting = settlements.stream()
+                    .map(each -> keepsReason(topic, queue, each, claim)
+                            ? each
+                            : new MessageSettlement(each.offset(), each.leaseId(), each.action(), each.delay(), ""))
+                    .toList();
+            return context.settle(topic, queue, fitting).whenComplete((states, failure) -> claim.close());
+        } catch (RuntimeException e) {
+            claim.close();
+            throw e;
+        }
+    }
+
+    private boolean keepsReason(Topic topic, QueueId queue, MessageSettlement settlement, StateMemory.Claim claim) {
+        SettlementAction action = settlement.action();
+        return !settlement.reason().isEmpty()
+                && (action == SettlementAction.NACK
+                        || action == SettlementAction.REJECT
+                        || action == SettlementAction.PARK)
+                && claim.tryAddReason(
+                        settlement.reason(),
+                        action == SettlementAction.NACK && !isLastAttempt(topic, queue, settlement));
+    }
+
+    private boolean isLastAttempt(Topic topic, QueueId queue, MessageSettlement settlement) {
+        int attemptsMax = context.state().settings(queue.group()).retries().maxAttempts();
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.find(settlement.offset()))
+                .filter(item -> item.attempts() + 1 >= attemptsMax)
+                .isPresent();
+    }
+
+    /**
+     * Writes dead letters before responding, so that a client that sees a message as dead can normally find its dead
+     * letter. If this fails, the partition's leader writes them later.
+     */
+    private CompletableFuture<List<Optional<DeliveryState>>> afterDeadLettering(
+            Topic topic, QueueId queue, List<Optional<DeliveryState>> states) {
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .filter(backlog -> states.contains(Optional.of(DeliveryState.DEAD)))
+                .map(backlog -> context.readAndSubmit(() -> copier.writeDeadLetters(topic, backlog))
+                        .handle((done, failure) -> states))
+                .orElseGet(() -> CompletableFuture.completedFuture(states));
+    }
+
+    static BrokerException leaseLost() {
+        return BrokerException.of(
+                Reason.LEASE_LOST,
+                "the message is already settled, or its lease has ended and another worker may hold it; stop processing it, and renew leases before they expire");
+    }
+}

@@ -1,0 +1,71 @@
+package io.mq.core.session.auth;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The identity of the original caller, which a node sends in a header when it forwards a call. The credentials
+ * themselves are not forwarded. The receiving node trusts the header only from other nodes, and authorizes the call
+ * itself.
+ *
+ * @param address the network address of the original caller
+ */
+public record ForwardedCaller(Identity identity, String address) {
+
+    /** The header name, for both gRPC and HTTP. */
+    public static final String HEADER = "mq-caller";
+
+    private static final String SEPARATOR = "\n";
+
+    public static String encode(Identity identity, String address) {
+        List<String> parts;
+        if (identity instanceof Identity.Password user) {
+            parts = List.of("user", user.name());
+        } else if (identity instanceof Identity.Known user) {
+            parts = List.of("user", user.name());
+        } else if (identity instanceof Identity.Token token) {
+            parts = List.of("token", token.id());
+        } else if (identity instanceof Identity.Certified certified) {
+            parts = List.of(
+                    "certificate",
+                    certified.name(),
+                    Long.toString(certified.end().toEpochMilli()));
+        } else if (identity instanceof Identity.Named named) {
+            String end = Long.toString(named.end().toEpochMilli());
+            parts = List.of("name", named.name(), end, String.join(",", new TreeSet<>(named.roles())));
+        } else {
+            parts = List.of("nobody");
+        }
+        byte[] text = (address + SEPARATOR + String.join(SEPARATOR, parts)).getBytes(StandardCharsets.UTF_8);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(text);
+    }
+
+    /** @throws IllegalArgumentException if the header is malformed or comes from an incompatible version */
+    public static ForwardedCaller decode(String header) {
+        String text = new String(Base64.getUrlDecoder().decode(header), StandardCharsets.UTF_8);
+        int end = text.indexOf(SEPARATOR);
+        if (end < 0) {
+            throw new IllegalArgumentException("missing address");
+        }
+        return new ForwardedCaller(identity(text.substring(end + 1).split(SEPARATOR, -1)), text.substring(0, end));
+    }
+
+    private static Identity identity(String[] parts) {
+        return switch (parts[0] + parts.length) {
+            case "nobody1" -> Identity.NOBODY;
+            case "user2" -> new Identity.Known(parts[1]);
+            case "token2" -> new Identity.Token(parts[1]);
+            case "certificate3" -> new Identity.Certified(parts[1], Instant.ofEpochMilli(Long.parseLong(parts[2])));
+            case "name4" ->
+                new Identity.Named(
+                        parts[1],
+                        parts[3].isEmpty() ? Set.of() : Set.of(parts[3].split(",", -1)),
+                        Instant.ofEpochMilli(Long.parseLong(parts[2])));
+            default -> throw new IllegalArgumentException("unknown caller");
+        };
+    }
+}

@@ -1,0 +1,218 @@
+package io.mq.core.storage.segment;
+
+import io.mq.batch.RecordBatch;
+import io.mq.core.file.CorruptFileException;
+import io.mq.core.file.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Iterates over the batches of a segment file. Parses only the headers, unless the caller requests a whole batch. Not
+ * thread-safe.
+ */
+public final class BatchScanner {
+
+    private static final int WINDOW_BYTES = 64 << 10;
+
+    private final Path path;
+    private final DiskFile file;
+    private final int end;
+
+    /** The read buffer. Replaced by a larger buffer if a batch does not fit. */
+    private ByteBuffer window;
+
+    private int position;
+
+    /** The file position of the first byte in the read buffer. */
+    private int windowStart;
+
+    private boolean hasBatch;
+
+    /** Whether to skip a batch with a corrupt header, provided that the next batch can be located. */
+    private final boolean isTolerant;
+
+    /** The corruption that was skipped to reach the current batch, or null if nothing was skipped. */
+    private CorruptFileException skipped;
+
+    /** The header fields of the current batch. They are copied out because the read buffer is reused. */
+    private int batchSize;
+
+    private long batchBaseOffset;
+    private long batchNextOffset;
+    private long appendTimeMillis;
+    private long latestTimeMillis;
+
+    /**
+     * Creates a scanner that fails on a corrupt header.
+     *
+     * @param position the file position of the first batch to scan
+     * @param end the file position at which the last batch ends
+     */
+    public BatchScanner(Path path, DiskFile file, int position, int end) throws IOException {
+        this(path, file, position, end, false);
+    }
+
+    /** Creates a scanner that skips a batch with a corrupt header, so that later batches stay readable. */
+    public static BatchScanner tolerant(Path path, DiskFile file, int position, int end) throws IOException {
+        return new BatchScanner(path, file, position, end, true);
+    }
+
+    private BatchScanner(Path path, DiskFile file, int position, int end, boolean isTolerant) throws IOException {
+        this.isTolerant = isTolerant;
+        this.path = path;
+        this.file = file;
+        this.end = end;
+        this.position = position;
+        this.windowStart = position;
+        this.window =
+                newWindow(Math.max(0, Math.min(WINDOW_BYTES, end - position))).limit(0);
+        load();
+    }
+
+    private static ByteBuffer newWindow(int bytes) {
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private void load() throws IOException {
+        skipped = null;
+        try {
+            loadHeader();
+        } catch (CorruptFileException damage) {
+            if (!isTolerant || !tryStepOver()) {
+                throw damage;
+            }
+            skipped = damage;
+        }
+    }
+
+    /**
+     * Tries to skip a batch with a corrupt header, by jumping ahead by the batch's size. The header stores that size
+     * twice, so this method tries both values. It does not scan for the next header, because a payload can contain
+     * bytes that look like a header.
+     */
+    private boolean tryStepOver() throws IOException {
+        int damagedAt = position;
+        int at = position - windowStart;
+        if (window.limit() - at < RecordBatch.HEADER_BYTES) {
+            return false;
+        }
+        int[] sizes = RecordBatch.statedSizes(window.slice(at, RecordBatch.HEADER_BYTES));
+        for (int size : sizes) {
+            if (size >= RecordBatch.HEADER_BYTES && size < end - damagedAt && tryLoadAt(damagedAt + size)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean tryLoadAt(int candidate) throws IOException {
+        position = candidate;
+        fill();
+        try {
+            loadHeader();
+            return true;
+        } catch (CorruptFileException e) {
+            return false;
+        }
+    }
+
+    private void loadHeader() throws IOException {
+        hasBatch = position < end;
+        if (!hasBatch) {
+            return;
+        }
+        if (position + RecordBatch.HEADER_BYTES > windowStart + window.limit()) {
+            fill();
+        }
+        int at = position - windowStart;
+        int available = Math.min(RecordBatch.HEADER_BYTES, window.limit() - at);
+        RecordBatch header = RecordBatch.wrap(window.slice(at, available));
+        batchSize = RecordBatch.frameSize(window, at);
+        Optional<String> damage = header.headerDamage();
+        if (damage.isPresent()) {
+            throw new CorruptFileException(path, position, damage.get());
+        }
+        if (batchSize < 0 || batchSize > end - position) {
+            throw new CorruptFileException(
+                    path, position, "batch length: at most %d possible, found %d".formatted(end - position, batchSize));
+        }
+        batchBaseOffset = header.baseOffset();
+        batchNextOffset = header.nextOffset();
+        appendTimeMillis = header.appendTimeMillis();
+        latestTimeMillis = header.latestTimeMillis();
+    }
+
+    private void fill() throws IOException {
+        windowStart = position;
+        window.clear().limit(Math.min(window.capacity(), end - position));
+        file.readFully(window, position);
+        window.flip();
+    }
+
+    public boolean hasBatch() {
+        return hasBatch;
+    }
+
+    public int position() {
+        return position;
+    }
+
+    public int batchSize() {
+        return batchSize;
+    }
+
+    public long batchBaseOffset() {
+        return batchBaseOffset;
+    }
+
+    public long batchNextOffset() {
+        return batchNextOffset;
+    }
+
+    long appendTimeMillis() {
+        return appendTimeMillis;
+    }
+
+    long latestTimeMillis() {
+        return latestTimeMillis;
+    }
+
+    /** Returns the bytes of the current batch. The buffer is valid only until the scanner advances. */
+    public ByteBuffer batch() throws IOException {
+        if (position + batchSize > windowStart + window.limit()) {
+            if (batchSize > window.capacity()) {
+                window = newWindow(batchSize);
+            }
+            fill();
+            if (window.limit() < batchSize) {
+                throw new CorruptFileException(
+                        path,
+                        position + window.limit(),
+                        "segment file ends here, expected %d bytes".formatted(position + batchSize));
+            }
+        }
+        return window.slice(position - windowStart, batchSize);
+    }
+
+    public void advance() throws IOException {
+        position += batchSize;
+        load();
+    }
+
+    /** Advances to the batch that contains an offset, or to the end if all batches precede the offset. */
+    void seek(long offset) throws IOException {
+        while (hasBatch() && batchNextOffset <= offset) {
+            advance();
+        }
+    }
+
+    /** Throws if the offset lies in a corrupt batch. Call this after {@link #seek}, which skips such batches. */
+    void requireNotSkipped(long offset) throws CorruptFileException {
+        if (skipped != null && offset < batchBaseOffset) {
+            throw skipped;
+        }
+    }
+}

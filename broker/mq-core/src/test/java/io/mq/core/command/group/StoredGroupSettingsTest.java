@@ -1,0 +1,114 @@
+package io.mq.core.command.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.mq.core.command.CommandSamples;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.GroupChange;
+import io.mq.core.message.GroupSetting;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StoredGroupSettingsTest {
+
+    /** The row that mq 0.5.0 writes for {@link CommandSamples#GROUP_SETTINGS}. */
+    private static final String FIXED =
+            "0c4c494d49545380808080808080e07f0c02f6a1d5edee66000a51554555450a61203d2031c80104feffffff0f0608020a";
+
+    private static final String TAGGED =
+            "00180202040a61203d203106c80108040a010c060e081002120a1480808080808080e07f160c18f6a1d5edee6600";
+
+    private static String hex(StoredGroupSettings stored) {
+        return HexFormat.of().formatHex(Packer.pack(stored::pack).array());
+    }
+
+    private static StoredGroupSettings read(String hex) {
+        return StoredGroupSettings.unpack(
+                new Unpacker(ByteBuffer.wrap(HexFormat.of().parseHex(hex))));
+    }
+
+    @Test
+    void bothLayoutsKeepTheirBytes() {
+        Map.of(FIXED, false, TAGGED, true).forEach((bytes, isTagged) -> {
+            StoredGroupSettings stored = new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, isTagged);
+
+            assertThat(hex(stored)).isEqualTo(bytes);
+            assertThat(read(bytes)).isEqualTo(stored);
+        });
+    }
+
+    @Test
+    void everySettingIsStoredAndRequiresItsLevel() {
+        for (GroupSetting<?> setting : GroupSetting.all()) {
+            GroupSettings sample = GroupChange.sample(setting);
+            ConfigureGroupCommand oldest = new ConfigureGroupCommand("g", Optional.empty(), sample, 0);
+
+            assertThat(oldest.requiredLevel()).as(setting.name()).isEqualTo(setting.level());
+            assertThat(read(hex(oldest.stored())).settings()).isEqualTo(sample);
+            assertThat(read(hex(new StoredGroupSettings(sample, true))).settings())
+                    .isEqualTo(sample);
+        }
+    }
+
+    @Test
+    void taggedCommandRequiresLevel10EvenWithUnlimitedAttempts() {
+        assertThat(new ConfigureGroupCommand("g", Optional.empty(), CommandSamples.GROUP_SETTINGS, 0, true)
+                        .requiredLevel())
+                .isEqualTo(FeatureLevels.RELEASE_0_6);
+    }
+
+    /** Otherwise a compare-and-set could succeed on a node of 0.5.0 and fail on this one. */
+    @Test
+    void settingsWithTheSameFixedBytesAreEqual() {
+        GroupSettings defaults = GroupSettings.DEFAULTS;
+
+        assertThat(List.of(
+                        defaults.with(GroupSetting.RATE_LIMIT, -0.0),
+                        defaults.with(GroupSetting.PREFETCH, 3).with(GroupSetting.PREFETCH, 10),
+                        defaults.with(GroupSetting.LEASE, Duration.ofSeconds(30, 1)),
+                        defaults.with(GroupSetting.BACKOFF, Duration.ofSeconds(1, 1)),
+                        defaults.with(GroupSetting.BACKOFF_MAX, Duration.ofSeconds(300, 1)),
+                        defaults.withLimits(CommandSamples.GROUP_SETTINGS.limits())
+                                .withLimits(DeliveryLimits.NONE)))
+                .containsOnly(defaults);
+        assertThat(defaults.with(GroupSetting.MAX_ATTEMPTS, Integer.MAX_VALUE))
+                .isEqualTo(defaults.with(GroupSetting.MAX_ATTEMPTS, -1));
+    }
+
+    @Test
+    void unknownTagIsRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("00027e02"))
+                .withMessage("group setting 63 is unknown to this version of mq");
+    }
+
+    /** Defaults are not stored, so a changed default would change existing groups. */
+    @Test
+    void releasedFeatureLevelsKeepTheirSettingsAndDefaults() {
+        assertThat(GroupSetting.all().stream()
+                        .filter(setting -> setting.level() < FeatureLevels.NEWEST)
+                        .map(setting -> setting.level() + " " + setting.name() + "=" + setting.defaultValue()))
+                .containsExactlyInAnyOrder(
+                        "6 ackMode=LOG",
+                        "6 filter=",
+                        "6 lease=PT30S",
+                        "6 prefetch=10",
+                        "6 maxAttempts=5",
+                        "6 backoff=PT1S",
+                        "6 backoffMax=PT5M",
+                        "6 afterLastAttempt=DEAD_LETTER",
+                        "6 brakePercent=80",
+                        "9 rateLimit=0.0",
+                        "9 concurrencyLimit=0");
+    }
+}
