@@ -1,5 +1,7 @@
 package io.mq.server;
 
+import io.mq.server.runtime.CoreClasses;
+import io.mq.server.runtime.StartupFailedException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

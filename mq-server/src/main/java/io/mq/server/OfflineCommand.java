@@ -1,5 +1,8 @@
 package io.mq.server;
 
+import io.mq.server.runtime.CoreClasses;
+import io.mq.server.runtime.FileOwner;
+import io.mq.server.runtime.StartupFailedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

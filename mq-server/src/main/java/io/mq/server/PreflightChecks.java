@@ -1,5 +1,8 @@
 package io.mq.server;
 
+import io.mq.server.runtime.CoreClasses;
+import io.mq.server.runtime.StartupFailedException;
+import io.mq.server.runtime.StartupReport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,6 +4,13 @@ import io.mq.cli.Mq;
 import io.mq.cli.command.AccessCommand;
 import io.mq.cli.command.ClusterCommand;
 import io.mq.cli.command.TopicCommand;
+import io.mq.server.boot.Node;
+import io.mq.server.boot.PoolSizes;
+import io.mq.server.deploy.UserArchives;
+import io.mq.server.runtime.DnsCacheSettings;
+import io.mq.server.runtime.StartupFailedException;
+import io.mq.server.runtime.StopSignal;
+import io.mq.server.secure.SecureCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.System.Logger.Level;
@@ -153,7 +160,7 @@ public final class ServerCommand implements Callable<Integer> {
             UserArchives archives = UserArchives.read(deployments, commandFiles, libraries);
             // Handle signals before the checks, which may wait for DNS.
             StopSignal signal = StopSignal.install();
-            new Node(PreflightChecks.run(), archives, ownOutput()).run(signal);
+            new Node(Version.mq(), PreflightChecks.run(), archives, ownOutput()).run(signal);
             return 0;
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());

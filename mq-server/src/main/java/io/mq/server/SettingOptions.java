@@ -1,5 +1,7 @@
 package io.mq.server;
 
+import io.mq.server.runtime.CoreClasses;
+import io.mq.server.runtime.StartupFailedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

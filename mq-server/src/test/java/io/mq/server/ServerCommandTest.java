@@ -15,6 +15,9 @@ import picocli.CommandLine;
 
 class ServerCommandTest {
 
+    private static final String HELP =
+            ServerCommand.commandLine(new SettingOptions(Settings.options())).getUsageMessage();
+
     private final SettingOptions settings = new SettingOptions(Settings.options());
     private final CommandLine command = ServerCommand.commandLine(settings);
 
@@ -25,8 +28,7 @@ class ServerCommandTest {
     @ParameterizedTest
     @MethodSource("settings")
     void helpListsAnOptionForEverySetting(Setting<?> setting) {
-        assertThat(command.getUsageMessage().lines().map(String::strip))
-                .anyMatch(line -> line.startsWith(setting.option() + "="));
+        assertThat(HELP.lines().map(String::strip)).anyMatch(line -> line.startsWith(setting.option() + "="));
     }
 
     @Test

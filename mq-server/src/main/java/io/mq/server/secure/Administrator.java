@@ -1,0 +1,37 @@
+package io.mq.server.secure;
+
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/**
+ * An administrator account that {@code mq secure} creates. The node receives only the password hash.
+ *
+ * @param password shown to the operator once, and never stored
+ */
+record Administrator(String name, String password, String hash) {
+
+    /** The password alphabet, without easily confused characters such as 0 and o. */
+    private static final String LETTERS = "23456789abcdefghjkmnpqrstuvwxyz";
+
+    /** The password length, which gives 118 bits of entropy. */
+    private static final int PASSWORD_CHARS = 24;
+
+    private static final int ID_BYTES = 16;
+
+    static String newPassword() {
+        return new SecureRandom()
+                .ints(PASSWORD_CHARS, 0, LETTERS.length())
+                .collect(StringBuilder::new, (text, i) -> text.append(LETTERS.charAt(i)), StringBuilder::append)
+                .toString();
+    }
+
+    /**
+     * Returns the contents of the file that the node reads at its next start. A random id lets the node recognize a
+     * file that it has already applied.
+     */
+    String properties() {
+        byte[] id = new byte[ID_BYTES];
+        new SecureRandom().nextBytes(id);
+        return "name=%s%nhash=%s%nid=%s%n".formatted(name, hash, HexFormat.of().formatHex(id));
+    }
+}
