@@ -34,6 +34,19 @@ export const Status = definitions['mq.status.Status'] as MessageTypeDefinition<o
 export const ErrorInfo = definitions['mq.status.ErrorInfo'] as MessageTypeDefinition<object, ErrorInfo__Output>;
 export const RetryInfo = definitions['mq.status.RetryInfo'] as MessageTypeDefinition<object, RetryInfo__Output>;
 
+export interface FieldType {
+  name: string;
+  type: string;
+  typeName: string;
+}
+
+interface MessageType {
+  field: FieldType[];
+  enumType: { name: string; value: { name: string }[] }[];
+}
+
+export const groupSettingsType = (definitions['mq.GroupSettings'] as { type: MessageType }).type;
+
 /** Also converts to a Timestamp, which has the same fields. */
 export function fromMillis(name: string, millis: number | undefined): Duration | undefined {
   if (millis === undefined) return undefined;

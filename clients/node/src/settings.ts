@@ -19,22 +19,27 @@ export function topicRequest(name: string, settings: TopicSettings): pb.CreateTo
   return { name, partitions: integer('partitions', partitions), config };
 }
 
+/** `mode` and a worker's `prefetchMax` replace these fields. */
+const REPLACED = ['ackMode', 'prefetch'];
+
+/** Converts each setting according to the type of its field in the API definition. */
 export function groupSettings(settings: GroupSettings): pb.GroupSettings {
-  const { lease, backoff, backoffMax, ...plain } = settings;
-  const { filter, maxAttempts, afterLastAttempt, brakePercent, rateLimit, concurrencyLimit, ...others } = plain;
-  checkNoOthers(others);
-  if (afterLastAttempt !== undefined) checkChoice('afterLastAttempt', afterLastAttempt, ['DEAD_LETTER', 'PARK_KEY']);
-  return {
-    lease: pb.fromMillis('lease', lease),
-    backoff: pb.fromMillis('backoff', backoff),
-    backoffMax: pb.fromMillis('backoffMax', backoffMax),
-    maxAttempts: integer('maxAttempts', maxAttempts),
-    brakePercent: integer('brakePercent', brakePercent),
-    concurrencyLimit: concurrencyLimit === undefined ? undefined : checkInteger('concurrencyLimit', concurrencyLimit, 0, 1e6),
-    filter,
-    afterLastAttempt,
-    rateLimit,
-  };
+  if (settings.concurrencyLimit !== undefined) checkInteger('concurrencyLimit', settings.concurrencyLimit, 0, 1e6);
+  const fields = pb.groupSettingsType.field.filter(({ name }) => !REPLACED.includes(name));
+  for (const name of Object.keys(settings)) {
+    if (!fields.some((field) => field.name === name)) throw new TypeError(`unknown option '${name}'`);
+  }
+  return Object.fromEntries(fields.map((field) => [field.name, toField(field, settings[field.name as keyof GroupSettings])]));
+}
+
+function toField({ name, type, typeName }: pb.FieldType, value: unknown): unknown {
+  if (value === undefined) return undefined;
+  if (typeName.endsWith('protobuf.Duration')) return pb.fromMillis(name, value as number);
+  if (type === 'TYPE_INT32') return integer(name, value as number);
+  if (type === 'TYPE_INT64') return integer(name, value as number, Number.MAX_SAFE_INTEGER);
+  // The first constant of an enum stands for "not set".
+  const constants = pb.groupSettingsType.enumType.find((each) => each.name === typeName.split('.').at(-1))?.value.slice(1);
+  return constants ? checkChoice(name, value, constants.map((each) => each.name)) : value;
 }
 
 /** The encoder would turn NaN or 0.5 into 0, which means "no limit" for some settings. */

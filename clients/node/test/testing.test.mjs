@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { EmbeddedBroker } from '../dist/testing.js';
+
+// Reports its temporary directory as its address, leaves a file there, and is killed by the first command.
+const JAVA = `#!/bin/sh
+files=\${1#-Djava.io.tmpdir=}
+touch "$files/journal"
+printf '{"grpc": "%s"}\\n' "$files"
+read -r command
+kill -9 $$
+`;
+
+test('the files of a killed broker are deleted', async (t) => {
+  const home = mkdtempSync(join(tmpdir(), 'java-'));
+  t.after(() => rmSync(home, { recursive: true }));
+  const java = join(home, 'bin', 'java');
+  mkdirSync(join(home, 'bin'));
+  writeFileSync(java, JAVA, { mode: 0o700 });
+  process.env.JAVA_HOME = home;
+  const broker = await EmbeddedBroker.start({ jar: java });
+  assert.ok(existsSync(broker.address));
+
+  await assert.rejects(broker.restart(), /ended/);
+  await broker.close();
+
+  assert.ok(!existsSync(broker.address));
+});

@@ -1,0 +1,208 @@
+package io.mq.embedded;
+
+import io.mq.embedded.internal.BrokerClassLoader;
+import io.mq.embedded.internal.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+
+/**
+ * A single mq node in this JVM, for tests. It serves gRPC and Kafka clients on free loopback ports, and keeps its data
+ * in a temporary directory.
+ *
+ * <pre>{@code
+ * try (EmbeddedBroker broker = EmbeddedBroker.start();
+ *         MqClient client = MqClient.forAddresses(List.of(broker.grpcAddress())).build()) {
+ *     ...
+ * }
+ * }</pre>
+ *
+ * <p>Thread-safe. An operation throws {@link IllegalStateException} if it fails, or if the broker is closed.
+ */
+public final class EmbeddedBroker implements AutoCloseable {
+
+    private static final String DATA_DIRECTORY = "mq.data-dir";
+
+    private final Node node = BrokerClassLoader.newNode();
+    private final Thread shutdownHook = new Thread(this::close, "mq-embedded-shutdown");
+    private boolean isClosed;
+
+    private interface Operation {
+        void run() throws IOException;
+    }
+
+    private EmbeddedBroker() {}
+
+    /** Starts a broker with the default settings. */
+    public static EmbeddedBroker start() {
+        return builder().start();
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Returns the {@code host:port} for mq's clients, including Jakarta Messaging. */
+    public String grpcAddress() {
+        return node.grpcAddress();
+    }
+
+    /** Returns the {@code host:port} for a Kafka client's {@code bootstrap.servers}. */
+    public String kafkaAddress() {
+        return node.kafkaAddress()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the Kafka listener is off, because mq.kafka.addr is empty; remove that setting"));
+    }
+
+    boolean servesKafka() {
+        return node.kafkaAddress().isPresent();
+    }
+
+    /** Returns the broker's clock, in UTC. Give it to application code that computes due times. */
+    public Clock clock() {
+        InstantSource source = node::now;
+        return source.withZone(ZoneOffset.UTC);
+    }
+
+    /**
+     * Moves the broker's clock forward. On return, the delays, backoffs, leases and times to live within that time have
+     * ended. The clock keeps running, and connections do not time out.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException(
+                    "cannot advance the clock by a negative time (%s); only a reset moves it back".formatted(time));
+        }
+        run("advance", () -> node.advance(time));
+    }
+
+    /** Stops the broker gracefully, and starts it with the same ports, data and clock. Clients reconnect. */
+    public void restart() {
+        run("restart", node::restart);
+    }
+
+    /**
+     * Restarts the broker on the same ports without any data, and returns its clock to the system time. Close producers
+     * and consumers first, because their topics disappear. A broker with a {@linkplain Builder#dataDirectory given
+     * directory} refuses a reset.
+     */
+    public void reset() {
+        run("reset", node::reset);
+    }
+
+    /** Returns the page that a server has at {@code /metrics}, in Prometheus's text format. */
+    public synchronized String metrics() {
+        requireOpen();
+        return BrokerClassLoader.call("scrape", node::scrape);
+    }
+
+    private synchronized void run(String action, Operation operation) {
+        requireOpen();
+        BrokerClassLoader.call(action, () -> {
+            operation.run();
+            return null;
+        });
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the embedded broker is closed; start a new one");
+        }
+    }
+
+    /** Stops the broker, and deletes its temporary directory. Idempotent. The JVM's shutdown also calls this. */
+    @Override
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            run("close", node::close);
+        } finally {
+            isClosed = true;
+            try {
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
+            } catch (IllegalStateException e) {
+                // The JVM is already shutting down.
+            }
+        }
+    }
+
+    /** Collects the settings of a broker. System properties and environment variables do not apply. Not thread-safe. */
+    public static final class Builder {
+
+        private final Map<String, String> settings = new HashMap<>();
+
+        private Builder() {}
+
+        /**
+         * Sets one of the server's settings, such as {@code mq.topic.retention}. {@link #start} checks the value.
+         *
+         * @throws IllegalArgumentException if the key does not start with {@code mq.}
+         */
+        public Builder setting(String key, String value) {
+            if (!key.startsWith("mq.")) {
+                throw new IllegalArgumentException(
+                        "'%s' is not a setting: keys start with 'mq.'; see docs/reference/configuration.md"
+                                .formatted(key));
+            }
+            settings.put(key, Objects.requireNonNull(value, () -> "the value of " + key + " is null"));
+            return this;
+        }
+
+        /** Calls {@link #setting} for each entry. */
+        public Builder settings(Map<String, String> values) {
+            values.forEach(this::setting);
+            return this;
+        }
+
+        /**
+         * Uses a new or existing data directory, which a server can open too. The broker never deletes it, refuses
+         * {@code reset} and {@code advance}, and starts more slowly than with a temporary one.
+         */
+        public Builder dataDirectory(Path directory) {
+            return setting(DATA_DIRECTORY, directory.toAbsolutePath().toString());
+        }
+
+        /**
+         * Starts a new broker, and returns once it accepts clients.
+         *
+         * @throws IllegalStateException if it cannot start, for example because a setting is invalid
+         */
+        public EmbeddedBroker start() {
+            initializeJdk();
+            EmbeddedBroker broker = new EmbeddedBroker();
+            Runtime.getRuntime().addShutdownHook(broker.shutdownHook);
+            try {
+                broker.run("start", () -> broker.node.start(Map.copyOf(settings)));
+                return broker;
+            } catch (RuntimeException e) {
+                try (broker) {
+                    throw e;
+                }
+            }
+        }
+
+        /** These parts of the JDK keep the context class loader of their first user, which must be the application's. */
+        private void initializeJdk() {
+            CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run)
+                    .execute(() -> {});
+            Logger.getLogger("").getHandlers();
+            if (settings.containsKey(DATA_DIRECTORY)) {
+                DriverManager.getDrivers();
+            }
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.mq.embedded.internal.node;
+
+import io.mq.cluster.node.ClusterIdentity;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.checkpoint.HeapCheckpointStore;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.SnapshotSettings;
+import io.mq.core.config.StoreSettings;
+import io.mq.core.file.NioDisk;
+import io.mq.core.queue.Queues;
+import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.tls.NodeTls;
+import io.mq.ejb.derby.DerbyCheckpointStore;
+import io.mq.ejb.monitoring.BrokerMetrics;
+import io.mq.ejb.startup.BrokerServices;
+import io.mq.embedded.internal.Node;
+import io.mq.grpc.GrpcServer;
+import io.mq.grpc.transport.GrpcConfig;
+import io.mq.kafka.KafkaServer;
+import io.netty.util.NetUtil;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Starts and stops the broker and its listeners, as the EAR's beans do. A temporary directory does not outlive the
+ * process, so it needs neither fsync nor Derby.
+ */
+public final class EmbeddedNode implements Node {
+
+    private static final String FREE_PORT = "127.0.0.1:0";
+
+    /** Keeps the differences between timestamps within a long of nanoseconds. */
+    private static final Duration OFFSET_MAX = Duration.ofDays(36_500);
+
+    /** Maintenance may never be idle under a load. It then continues in the background. */
+    private static final Duration MAINTENANCE_WAIT_MAX = Duration.ofSeconds(10);
+
+    /** After the first start, the addresses have their actual ports. */
+    private final Map<String, String> settings = new ConcurrentHashMap<>();
+
+    /** How far the broker's clock is ahead. The monotonic clock is not moved, because connections would time out. */
+    private volatile Duration offset = Duration.ZERO;
+
+    /** Null if the settings name a data directory. */
+    private Path temporaryDirectory;
+
+    private CheckpointStore heapStore = new HeapCheckpointStore(StateImage.EMPTY);
+
+    /** Null while stopped, like the next two fields. */
+    private BrokerServices services;
+
+    private GrpcServer grpc;
+    private KafkaServer kafka;
+
+    @Override
+    public void start(Map<String, String> given) throws IOException {
+        SharedLibraries.acquire();
+        // These outrank an mq.config file, so that a server's file cannot point a test at that server's data.
+        settings.put(NodeSettings.ADDR.key(), FREE_PORT);
+        settings.put(KafkaSettings.ADDR.key(), FREE_PORT);
+        settings.put(StoreSettings.URL.key(), "");
+        settings.put(SnapshotSettings.INTERVAL.key(), "");
+        if (!given.containsKey(NodeSettings.DATA_DIR.key())) {
+            temporaryDirectory = Files.createTempDirectory("mq-embedded-");
+            settings.put(NodeSettings.DATA_DIR.key(), temporaryDirectory.toString());
+        }
+        settings.putAll(given);
+        open();
+    }
+
+    private void open() {
+        CompletableFuture<Void> libraries =
+                SharedLibraries.preload(kafkaAddress().isPresent());
+        Configuration configuration;
+        NodeTls tls;
+        try {
+            configuration = EmbeddedSettings.read(settings, temporaryDirectory != null);
+            tls = NodeTls.from(configuration, Optional.empty());
+            BrokerConfig config = BrokerConfig.from(configuration);
+            services = BrokerServices.start(
+                    configuration, tls, ExternalUsers.NONE, metrics -> openBroker(config, metrics));
+        } finally {
+            libraries.join();
+        }
+        listen(configuration, tls);
+    }
+
+    private void listen(Configuration configuration, NodeTls tls) {
+        Broker broker = services.broker();
+        grpc = GrpcServer.start(GrpcConfig.from(configuration), broker, services.sessions(), tls);
+        broker.status().setGrpcAddresses(grpc.addresses());
+        keep(
+                NodeSettings.ADDR.key(),
+                grpc.addresses().get(0),
+                configuration.get(NodeSettings.ADDR).host());
+        configuration.get(KafkaSettings.ADDR).ifPresent(address -> {
+            kafka = KafkaServer.start(configuration, broker, services.sessions(), tls);
+            keep(KafkaSettings.ADDR.key(), kafka.address(), address.host());
+        });
+    }
+
+    private Broker openBroker(BrokerConfig config, BrokerMetrics metrics) {
+        boolean isTemporary = temporaryDirectory != null;
+        NioDisk disk = isTemporary ? NioDisk.withoutFsync() : new NioDisk();
+        ClusterIdentity.requireNone(disk, config.dataDirectory());
+        return Broker.open(
+                config,
+                BrokerPlatform.real(disk, metrics).withClock(this::now),
+                isTemporary ? directory -> heapStore : DerbyCheckpointStore.withoutLog());
+    }
+
+    /** Keeps the host as it was given, because clients compare it with the certificate. */
+    private void keep(String key, InetSocketAddress bound, String host) {
+        settings.put(key, NetUtil.toSocketAddressString(host, bound.getPort()));
+    }
+
+    @Override
+    public String grpcAddress() {
+        return settings.get(NodeSettings.ADDR.key());
+    }
+
+    @Override
+    public Optional<String> kafkaAddress() {
+        return Optional.of(settings.get(KafkaSettings.ADDR.key())).filter(address -> !address.isBlank());
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now().plus(offset);
+    }
+
+    @Override
+    public void advance(Duration time) {
+        // Retention and times to live would delete messages early.
+        requireTemporary();
+        Queues queues = running().broker().queues();
+        Duration before = offset;
+        if (time.compareTo(OFFSET_MAX.minus(before)) > 0) {
+            throw new IllegalArgumentException("its clock would be more than 100 years ahead; use a shorter time");
+        }
+        offset = before.plus(time);
+        long deadline = System.nanoTime() + MAINTENANCE_WAIT_MAX.toNanos();
+        // A pass does a limited amount of work, and skips the queues whose earlier work is still running.
+        long starts;
+        do {
+            starts = queues.maintenance().starts();
+            awaitIdle(queues, deadline);
+            queues.maintenance().step();
+        } while (queues.maintenance().starts() != starts && System.nanoTime() - deadline < 0);
+        queues.dispatchers().review();
+    }
+
+    private static void awaitIdle(Queues queues, long deadlineNanos) {
+        while (!queues.maintenance().isIdle() && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    @Override
+    public void restart() {
+        stop();
+        open();
+    }
+
+    @Override
+    public void reset() throws IOException {
+        requireTemporary();
+        stop();
+        // The directory itself stays, because it has the private permissions of a temporary one.
+        NioDisk disk = new NioDisk();
+        for (Path child : disk.list(temporaryDirectory)) {
+            disk.deleteTree(child);
+        }
+        heapStore = new HeapCheckpointStore(StateImage.EMPTY);
+        offset = Duration.ZERO;
+        open();
+    }
+
+    @Override
+    public String scrape() throws IOException {
+        ByteArrayOutputStream page = new ByteArrayOutputStream();
+        PrometheusTextFormatWriter.create()
+                .write(page, running().metrics().registry().scrape());
+        return page.toString(StandardCharsets.UTF_8);
+    }
+
+    private void requireTemporary() {
+        if (temporaryDirectory == null) {
+            throw new IllegalStateException(
+                    "that could delete data in the given directory; start it without mq.data-dir");
+        }
+    }
+
+    private BrokerServices running() {
+        if (services == null) {
+            throw new IllegalStateException("its last start failed; restart it");
+        }
+        return services;
+    }
+
+    private void stop() {
+        BrokerServices.closeAll(kafka, grpc, services);
+        kafka = null;
+        grpc = null;
+        services = null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        stop();
+        SharedLibraries.release();
+        if (temporaryDirectory != null) {
+            new NioDisk().deleteTree(temporaryDirectory);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.mq.embedded.internal.node;
+
+import io.mq.core.broker.shard.Limits;
+import io.mq.core.config.ClusterSettings;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.JwtSettings;
+import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.LimitSettings;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.ProcessSource;
+import io.mq.core.config.RetentionSettings;
+import io.mq.core.config.Setting;
+import io.mq.core.config.StorageSettings;
+import io.mq.core.config.StoreSettings;
+import io.mq.core.objectstore.S3Config;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The defaults that differ from a server's, and the settings that an embedded broker refuses. */
+final class EmbeddedSettings {
+
+    private static final Map<String, String> DEFAULTS = Map.of(
+            // The application owns the heap. The budget is still at least 256 MiB.
+            LimitSettings.HEAP_PERCENT.key(), "1",
+            // A client may be unable to respond while its test waits for a restart.
+            NodeSettings.SHUTDOWN_GRACE.key(), "100ms",
+            KafkaSettings.INITIAL_REBALANCE_DELAY.key(), "0s",
+            KafkaSettings.HEARTBEAT_INTERVAL.key(), "500ms");
+
+    private static final long JOURNAL_MARGIN_BYTES = 1 << 20;
+
+    private EmbeddedSettings() {}
+
+    static Configuration read(Map<String, String> given, boolean isTemporary) {
+        Configuration configuration = ProcessSource.readIsolated(given, DEFAULTS);
+        refuseIf(configuration.get(ClusterSettings.ADDR).isPresent(), ClusterSettings.ADDR, "cluster");
+        refuseIf(configuration.get(JwtSettings.KEYS).isPresent(), JwtSettings.KEYS, "single sign-on");
+        refuseIf(S3Config.isSelected(configuration), StoreSettings.URL, "S3 client");
+        if (!isTemporary) {
+            return configuration;
+        }
+        Map<String, String> defaults = new HashMap<>(DEFAULTS);
+        defaults.put(StorageSettings.FREE_BYTES_MIN.key(), "0");
+        // Retention and compaction follow an advance of the clock within this time.
+        defaults.put(RetentionSettings.INTERVAL.key(), "100ms");
+        // Each start fills two journal files with zeros.
+        long journalBytes = Limits.from(configuration).batchBytesMax() + JOURNAL_MARGIN_BYTES;
+        defaults.put(StorageSettings.JOURNAL_FILE_BYTES.key(), Long.toString(journalBytes));
+        return ProcessSource.readIsolated(given, defaults);
+    }
+
+    private static void refuseIf(boolean isSet, Setting<?> setting, String feature) {
+        if (isSet) {
+            throw new IllegalArgumentException(
+                    "it has no %s; remove %s, or test against 'mq server'".formatted(feature, setting.key()));
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** A real broker for an application's tests. Start with {@link io.mq.embedded.EmbeddedBroker}. */
+package io.mq.embedded;

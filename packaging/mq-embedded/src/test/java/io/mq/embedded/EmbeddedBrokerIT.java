@@ -1,0 +1,139 @@
+package io.mq.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.mq.client.Message;
+import io.mq.client.MqClient;
+import io.mq.embedded.internal.BrokerClassLoader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EmbeddedBrokerIT {
+
+    @TempDir
+    private Path directory;
+
+    private static MqClient connect(EmbeddedBroker broker) {
+        return MqClient.forAddresses(List.of(broker.grpcAddress())).build();
+    }
+
+    /** Returns the offset of a new message. */
+    private static long publish(EmbeddedBroker broker, int bytes) {
+        try (MqClient client = connect(broker)) {
+            client.admin().createTopic("orders", 1).join();
+            return client.producer("orders")
+                    .send(Message.of(new byte[bytes]))
+                    .join()
+                    .offset();
+        }
+    }
+
+    @Test
+    void resetEmptiesOnlyItsOwnBrokerAndKeepsThePorts() {
+        try (EmbeddedBroker other = EmbeddedBroker.start()) {
+            publish(other, 1);
+            try (EmbeddedBroker broker = EmbeddedBroker.start();
+                    MqClient client = connect(broker)) {
+                String kafka = broker.kafkaAddress();
+                assertThat(publish(broker, 1)).isZero();
+                assertThat(client.admin().listTopics("", "").join().items()).hasSize(1);
+                broker.advance(Duration.ofDays(1));
+                assertThat(other.clock().instant()).isBeforeOrEqualTo(Instant.now());
+
+                broker.reset();
+
+                assertThat(client.admin().listTopics("", "").join().items()).isEmpty();
+                assertThat(publish(broker, 1)).isZero();
+                assertThat(broker.kafkaAddress()).isEqualTo(kafka);
+                assertThat(broker.clock().instant()).isBeforeOrEqualTo(Instant.now());
+            }
+            assertThat(publish(other, 1)).isOne();
+        }
+    }
+
+    @Test
+    void givenDirectoryIsLockedAndNeverDeleted() {
+        EmbeddedBroker.Builder builder = EmbeddedBroker.builder().dataDirectory(directory);
+        try (EmbeddedBroker broker = builder.start()) {
+            publish(broker, 1);
+            assertThatIllegalStateException().isThrownBy(broker::reset).withMessageContaining("could delete");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> broker.advance(Duration.ofDays(1)))
+                    .withMessageContaining("could delete");
+            assertThatIllegalStateException().isThrownBy(builder::start).withMessageContaining(directory.toString());
+        }
+        try (EmbeddedBroker broker = builder.start()) {
+            assertThat(publish(broker, 1)).isOne();
+            assertThat(broker.metrics()).contains("mq_publish_seconds_count 1\n");
+        }
+    }
+
+    @Test
+    void settingsFileAppliesExceptForItsDirectoryAndStore() throws IOException {
+        Path data = directory.resolve("data");
+        Path file = Files.writeString(
+                directory.resolve("mq.properties"),
+                "mq.limits.message-bytes-max=12MiB\nmq.store.url=s3://live/mq\nmq.store.endpoint=http://127.0.0.1:1\nmq.snapshot.interval=1s\nmq.data-dir="
+                        + data);
+        try (EmbeddedBroker broker =
+                EmbeddedBroker.builder().setting("mq.config", file.toString()).start()) {
+            assertThat(publish(broker, 11 << 20)).isZero();
+            assertThat(data).doesNotExist();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mq.topic.retension, 1h, the nearest is mq.topic.retention",
+        "mq.topic.retention, soon, mq.topic.retention=soon",
+        "mq.store.url, s3://bucket/mq, it has no S3 client",
+        "mq.cluster.addr, 127.0.0.1:7800, it has no cluster",
+        "mq.access.jwt.keys, keys.json, it has no single sign-on"
+    })
+    void invalidSettingIsExplained(String key, String value, String explanation) {
+        assertThatIllegalStateException()
+                .isThrownBy(EmbeddedBroker.builder().setting(key, value)::start)
+                .withMessageContaining(explanation);
+    }
+
+    @Test
+    void failedStartLeavesNoThread() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            EmbeddedBroker.Builder builder =
+                    EmbeddedBroker.builder().setting("mq.kafka.addr", "127.0.0.1:" + taken.getLocalPort());
+
+            assertThatIllegalStateException().isThrownBy(builder::start).withMessageContaining("cannot listen");
+
+            assertThat(hasBrokerThread()).isFalse();
+        }
+    }
+
+    private static boolean hasBrokerThread() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getContextClassLoader() instanceof BrokerClassLoader);
+    }
+
+    @Test
+    void interruptedCallerStillClosesTheBroker() {
+        Thread.currentThread().interrupt();
+        EmbeddedBroker broker = EmbeddedBroker.start();
+        assertThat(hasBrokerThread()).isTrue();
+        broker.close();
+        assertThat(hasBrokerThread()).isFalse();
+        broker.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThatIllegalStateException().isThrownBy(broker::restart).withMessageContaining("closed");
+    }
+}
