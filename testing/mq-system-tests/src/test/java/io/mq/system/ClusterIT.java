@@ -1,12 +1,14 @@
 package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
+import static io.mq.system.ExpectedStatuses.outage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status.Code;
 import io.mq.cli.TestShell;
 import io.mq.cli.shell.Json;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.Durability;
 import io.mq.proto.Message;
 import io.mq.proto.PublishResponse;
@@ -35,7 +37,8 @@ class ClusterIT extends ConsumersContract {
 
     @Override
     Servers start(Path directory) throws IOException {
-        try (InProcessNode single = InProcessNode.start(ServerOptions.in(directory.resolve("n0")));
+        try (EmbeddedBroker single = EmbeddedBrokers.like(ServerOptions.in(directory.resolve("n0")))
+                        .start();
                 TestClient client = new TestClient(single.grpcAddress())) {
             client.createTopic("orders", 1);
             assertThat(client.publish("orders", "before").getDurability()).isEqualTo(Durability.FSYNCED);
@@ -45,7 +48,7 @@ class ClusterIT extends ConsumersContract {
 
     private static PublishResponse publishWithRetry(TestClient client, String payload) {
         return await().atMost(SOON)
-                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .ignoreExceptionsMatching(outage(Code.NOT_FOUND))
                 .until(() -> client.publish("orders", payload), response -> true);
     }
 

@@ -1,8 +1,10 @@
 package io.mq.system;
 
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status.Code;
 import io.mq.batch.Partitioner;
 import io.mq.client.Claim;
 import io.mq.client.ConnectionRecord;
@@ -155,8 +157,11 @@ class ConsumersOfSixShardsIT extends QueuesContract {
             servers.kill(0);
             for (String group : Stream.concat(groups("plain").stream(), groups("java").stream())
                     .toList()) {
-                soon().ignoreExceptions()
-                        .until(() -> describe(1, group).getMembers(0).getPartitionsCount() == PARTITIONS);
+                soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND))
+                        .until(
+                                () -> describe(1, group),
+                                found -> found.getMembersCount() > 0
+                                        && found.getMembers(0).getPartitionsCount() == PARTITIONS);
             }
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.send(io.mq.client.Message.of(new byte[1]).toPartition(partition))

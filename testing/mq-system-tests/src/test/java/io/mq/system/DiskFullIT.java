@@ -1,12 +1,16 @@
 package io.mq.system;
 
+import static io.mq.core.error.ExpectedErrors.type;
+import static io.mq.system.ExpectedStatuses.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.DeleteTopicRequest;
@@ -77,13 +81,15 @@ class DiskFullIT {
                 .with("mq.checkpoint.interval", "500ms");
     }
 
-    private InProcessNode startInProcess(String freeBytesMin) throws IOException {
-        return InProcessNode.start(disk.resolve("data"), options(freeBytesMin).settings());
+    private EmbeddedBroker startInProcess(String freeBytesMin) throws IOException {
+        return EmbeddedBrokers.like(options(freeBytesMin))
+                .dataDirectory(disk.resolve("data"))
+                .start();
     }
 
     @Test
     void lowDiskSpaceBlocksOnlyPublishingUntilRetentionFreesSpace() throws Exception {
-        try (InProcessNode server = startInProcess("40MiB");
+        try (EmbeddedBroker server = startInProcess("40MiB");
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
             TestQueue workers = new TestQueue(() -> client, "t", "workers");
@@ -117,7 +123,7 @@ class DiskFullIT {
                             .setConfig(TopicConfig.newBuilder().setRetentionBytes(8 << 20))
                             .build());
             await().atMost(RecordingCall.SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(status(Code.RESOURCE_EXHAUSTED))
                     .untilAsserted(() ->
                             assertThat(client.publish("t", PAYLOAD).getOffset()).isEqualTo(stored));
         }
@@ -125,7 +131,7 @@ class DiskFullIT {
 
     @Test
     void deletingATopicFreesADiskThatAnotherProgramHasFilled() throws Exception {
-        try (InProcessNode server = startInProcess("48MiB");
+        try (EmbeddedBroker server = startInProcess("48MiB");
                 TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("t", 1);
             client.createTopic("other", 1);
@@ -135,7 +141,7 @@ class DiskFullIT {
                     .until(() -> publishUntilRefused(client) == 0 && reserve.getUsableSpace() < 70 << 20);
             // Also take the space that the node releases at first.
             await().atMost(RecordingCall.SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(type(IOException.class))
                     .during(Duration.ofSeconds(1))
                     .until(() -> fillUpTo(0) == 0);
 
@@ -143,7 +149,7 @@ class DiskFullIT {
                     .deleteTopic(DeleteTopicRequest.newBuilder().setName("t").build());
 
             await().atMost(RecordingCall.SOON)
-                    .ignoreExceptions()
+                    .ignoreExceptionsMatching(status(Code.RESOURCE_EXHAUSTED))
                     .untilAsserted(
                             () -> assertThat(client.publish("other", PAYLOAD).getOffset())
                                     .isZero());

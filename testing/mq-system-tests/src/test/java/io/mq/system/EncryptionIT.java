@@ -2,6 +2,7 @@ package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
 import static io.mq.system.ClusterServers.awaitMember;
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.workload.Calls.millis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -11,7 +12,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.DeliveryState;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
@@ -83,7 +86,7 @@ class EncryptionIT {
                 .build();
         await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .ignoreExceptionsMatching(outage(Code.NOT_FOUND, Code.FAILED_PRECONDITION))
                 .until(() -> {
                     try {
                         return client.calls().publish(message).getOffset() >= 0;
@@ -226,7 +229,7 @@ class EncryptionIT {
         content[content.length - 20] ^= 1;
         Files.write(segment, content);
 
-        try (InProcessNode node = InProcessNode.start(options);
+        try (EmbeddedBroker node = EmbeddedBrokers.like(options).start();
                 TestClient client = new TestClient(node.grpcAddress())) {
             assertThatExceptionOfType(StatusRuntimeException.class)
                     .isThrownBy(() -> read(client, count))
@@ -254,10 +257,12 @@ class EncryptionIT {
                 awaitMember(server);
             }
             try (TestClient client = new TestClient(running.get(0).grpcAddress())) {
-                await().atMost(SOON).ignoreExceptions().until(() -> {
-                    client.createTopic("secrets", 1);
-                    return true;
-                });
+                await().atMost(SOON)
+                        .ignoreExceptionsMatching(outage(Code.FAILED_PRECONDITION))
+                        .until(() -> {
+                            client.createTopic("secrets", 1);
+                            return true;
+                        });
             }
             List<String> published = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
@@ -299,8 +304,7 @@ class EncryptionIT {
             try (TestClient client = new TestClient(restarted.grpcAddress())) {
                 assertThat(read(client, published.size())).isEqualTo(published);
                 // Retry, because calls may fail while the node takes over the leadership of a shard.
-                soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                        .untilAsserted(() -> assertJobsAreKept(client));
+                soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND)).untilAsserted(() -> assertJobsAreKept(client));
             }
         }
         for (int i = 0; i < ClusterServers.SIZE; i++) {

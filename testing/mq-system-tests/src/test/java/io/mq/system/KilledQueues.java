@@ -1,12 +1,13 @@
 package io.mq.system;
 
 import static io.mq.system.ConsumersContract.PARTITIONS;
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.workload.Calls.millis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status.Code;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.Message;
 import io.mq.proto.PublishBatchRequest;
@@ -130,7 +131,7 @@ final class KilledQueues {
         // This load may cause an election, which leaves the outcome of a publish unknown. So each retry first asks how
         // many messages are stored, and continues from there.
         await().atMost(Duration.ofMinutes(5))
-                .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                .ignoreExceptionsMatching(outage(Code.NOT_FOUND))
                 .until(() -> {
                     long stored = delayed.describeTopic().getScheduled();
                     for (long i = stored / DELAYED_BATCH_MESSAGES; i < delayedCount / DELAYED_BATCH_MESSAGES; i++) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.SubscribeRequest;
 import io.mq.testkit.process.ServerOptions;
@@ -48,7 +49,7 @@ class ProductionDefaultsIT {
             server.kill();
         }
 
-        try (InProcessNode node = InProcessNode.start(options);
+        try (EmbeddedBroker node = EmbeddedBrokers.like(options).start();
                 TestClient client = new TestClient(node.grpcAddress())) {
             var messages = client.calls()
                     .subscribe(SubscribeRequest.newBuilder()

@@ -1,5 +1,6 @@
 package io.mq.system;
 
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.TestQueue.HOUR_MILLIS;
 import static io.mq.system.TestQueue.as;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.grpc.Status.Code;
 import io.mq.proto.CancelMatchingScheduledRequest;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.DeliveryState;
@@ -82,8 +84,8 @@ abstract class QueuesContract extends TransactionsContract {
 
     private Map<String, String> headersOfOnlyDeadLetter() {
         // Poll, because the server writes the dead letter shortly after it marks the message as dead.
-        List<Message> deadLetters =
-                soon().ignoreExceptions().until(() -> queue.deadLetters(0), some -> !some.isEmpty());
+        List<Message> deadLetters = soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND))
+                .until(() -> queue.deadLetters(0), some -> !some.isEmpty());
         assertThat(deadLetters).hasSize(1);
         return deadLetters.get(0).getHeadersMap();
     }

@@ -8,9 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Compares the current behavior with the recordings of released versions. */
-final class ReleaseCompatibility {
+public final class ReleaseCompatibility {
+
+    /** All releases, the oldest first. */
+    static final List<String> RELEASES = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0");
+
+    public static final String NEWEST = RELEASES.get(RELEASES.size() - 1);
 
     private ReleaseCompatibility() {}
 
@@ -22,15 +28,20 @@ final class ReleaseCompatibility {
      * Asserts that the current behavior includes everything that was recorded for the release. {@code found} maps the
      * name of a recorded file, such as {@code rest.txt}, to the current version's behavior.
      */
-    static void assertKept(String release, Map<String, Promises> found) throws IOException {
+    public static void assertKept(String release, Map<String, Promises> found) throws IOException {
+        assertKept(release, found, heading -> true);
+    }
+
+    static void assertKept(String release, Map<String, Promises> found, Predicate<String> isChecked)
+            throws IOException {
         List<String> broken = new ArrayList<>();
         for (Map.Entry<String, Promises> each : found.entrySet()) {
-            Promises.read(recordOf(release).resolve(each.getKey())).brokenBy(each.getValue()).stream()
+            Promises.read(recordOf(release).resolve(each.getKey())).only(isChecked).brokenBy(each.getValue()).stream()
                     .map(promise -> "released/%s/%s: %s".formatted(release, each.getKey(), promise))
                     .forEach(broken::add);
         }
         assertThat(broken)
-                .as("incompatibilities with the released version; see CONTRIBUTING.md, What was released keeps working")
+                .as("incompatibilities with the released version; see CONTRIBUTING.md, Stay compatible with releases")
                 .isEmpty();
     }
 }

@@ -1,6 +1,8 @@
 package io.mq.system;
 
 import static io.mq.system.RecordingCall.soon;
+import static io.mq.system.ReleaseCompatibility.NEWEST;
+import static io.mq.system.ReleaseCompatibility.RELEASES;
 import static io.mq.system.ReleaseCompatibility.assertKept;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,46 +11,58 @@ import io.mq.cli.TestShell;
 import io.mq.proto.Message;
 import io.mq.proto.Settlement.Action;
 import io.mq.proto.TopicDescription;
+import io.mq.system.released.Addresses;
+import io.mq.system.released.Promises;
 import io.mq.system.released.ReleaseInspector;
+import io.mq.system.released.RestNode;
 import io.mq.system.released.StoreAndMessagingChecks;
+import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that this version reads all data of the released versions and keeps their interfaces compatible. */
+/**
+ * Tests that this version reads all data of the released versions and keeps their interfaces compatible. Real servers
+ * open the newest release's data, and their interfaces are compared with every release. Older data opens in this JVM.
+ */
 class ReleasedIT {
+
+    private static final Map<String, Integer> FEATURE_LEVELS = Map.of("0.4.0", 8, "0.5.0", 9);
 
     @TempDir
     private Path work;
 
-    private ReleaseInspector of(String release) {
-        TestShell mq = TestShell.in(work, "");
-        return new ReleaseInspector(ReleaseCompatibility.recordOf(release), work)
-                .withCliHelp(arguments -> mq.run(arguments).ok());
+    private ReleaseInspector inspectorOf(String release) {
+        return new ReleaseInspector(ReleaseCompatibility.recordOf(release), work);
     }
 
-    private ReleaseInspector of020() {
-        return of("0.2.0").then(ReleasedIT::assertQueuesWorkOnceTheUpgradeIsFinished);
+    static List<String> olderReleases() {
+        return RELEASES.subList(0, RELEASES.size() - 1);
     }
 
-    private ReleaseInspector of030() {
-        return of("0.3.0").then(ReleasedIT::assertStoredQueueResumes);
+    private static void assertWorkContinues(String release, Addresses node) throws Exception {
+        if (release.equals("0.2.0")) {
+            assertQueuesWorkOnceTheUpgradeIsFinished(node);
+            return;
+        }
+        assertStoredQueueResumes(node);
+        if (!release.equals("0.3.0")) {
+            StoreAndMessagingChecks.assertUsableAcrossTheUpgrade(node, FEATURE_LEVELS.get(release));
+        }
     }
 
-    private ReleaseInspector of040() {
-        return of("0.4.0").then(server -> {
-            assertStoredQueueResumes(server);
-            StoreAndMessagingChecks.assertUsableAcrossTheUpgrade(server, 8);
-        });
-    }
-
-    private static void assertStoredQueueResumes(ServerProcess server) {
-        try (TestClient client = new TestClient(server.grpcAddress())) {
+    private static void assertStoredQueueResumes(Addresses node) {
+        try (TestClient client = new TestClient(node.grpc())) {
             TestQueue queue = new TestQueue(() -> client, "jobs-1", "workers-1");
             List<Message> received = new ArrayList<>();
             soon().untilAsserted(() -> {
@@ -60,9 +74,9 @@ class ReleasedIT {
         }
     }
 
-    private static void assertQueuesWorkOnceTheUpgradeIsFinished(ServerProcess server) {
-        try (TestClient client = new TestClient(server.grpcAddress());
-                RestClient rest = new RestClient(server.httpUrl())) {
+    private static void assertQueuesWorkOnceTheUpgradeIsFinished(Addresses node) {
+        try (TestClient client = new TestClient(node.grpc());
+                RestClient rest = new RestClient(node.url())) {
             TestQueue queue = new TestQueue(() -> client, "orders", "workers");
             assertThatThrownBy(queue::receive)
                     .hasMessageStartingWith("FAILED_PRECONDITION")
@@ -92,38 +106,79 @@ class ReleasedIT {
         }
     }
 
+    /** Compares everything with the newest release, and the named files with the older ones. */
+    private static void assertKeptSinceEveryRelease(Map<String, Promises> found, String... files) throws IOException {
+        assertKept(NEWEST, found);
+        for (String release : olderReleases()) {
+            for (String file : files) {
+                assertKept(release, Map.of(file, found.get(file)));
+            }
+        }
+    }
+
     @Test
-    void singleNodeKeepsDataAndApiOfVersion020() throws Exception {
-        assertKept("0.2.0", of020().singleNode());
+    void singleServerKeepsTheNewestDataAndTheInterfacesOfEveryRelease() throws Exception {
+        ReleaseInspector inspector = inspectorOf(NEWEST);
+        ServerOptions options = inspector.singleNode();
+        TestShell mq = TestShell.in(work, "");
+        try (ServerProcess server = ServerProcess.start(options)) {
+            Addresses node = Addresses.of(server, options);
+            assertKeptSinceEveryRelease(inspector.inspectSingleNode(node), "rest.txt");
+            assertKeptSinceEveryRelease(
+                    inspector.inspectCommands(
+                            node, Optional.of(arguments -> mq.run(arguments).ok())),
+                    "commands.txt");
+            assertWorkContinues(NEWEST, node);
+        }
+    }
+
+    @Test
+    void clusterServerKeepsTheNewestDataAndTheInterfacesOfEveryRelease() throws Exception {
+        ReleaseInspector inspector = inspectorOf(NEWEST);
+        ServerOptions options = inspector.clusterNode();
+        try (ServerProcess server = ServerProcess.start(options)) {
+            ReleaseInspector.awaitMember(server);
+            Addresses node = Addresses.of(server, options);
+            assertKept(NEWEST, ReleaseInspector.inspectKafka(node));
+            assertKeptSinceEveryRelease(inspector.inspectClusterNode(node), "cluster-rest.txt", "metrics.txt");
+            assertWorkContinues(NEWEST, node);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderReleases")
+    void singleNodeKeepsDataAndApi(String release) throws Exception {
+        ReleaseInspector inspector = inspectorOf(release);
+        try (RestNode node = RestNode.start(inspector.singleNode())) {
+            assertKept(
+                    release,
+                    inspector.inspectSingleNode(node.addresses()),
+                    request -> !request.startsWith("GET /health/"));
+            TestShell.in(work, "")
+                    .run("cluster describe --url " + node.addresses().url())
+                    .ok();
+            assertWorkContinues(release, node.addresses());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderReleases")
+    void clusterNodeKeepsDataAndApi(String release) throws Exception {
+        ReleaseInspector inspector = inspectorOf(release);
+        try (RestNode node = RestNode.start(inspector.clusterNode())) {
+            Map<String, Promises> found = new HashMap<>(inspector.inspectClusterNode(node.addresses()));
+            // One metric needs the launcher, so the test of the real server compares every release's metrics.
+            found.remove("metrics.txt");
+            assertKept(release, found);
+            assertWorkContinues(release, node.addresses());
+        }
     }
 
     @Test
     void singleNodeOfVersion020BecomesAClusterWithAllData() throws Exception {
-        assertKept("0.2.0", of020().grownNode());
-    }
-
-    @Test
-    void clusterNodeKeepsDataAndApiOfVersion020() throws Exception {
-        assertKept("0.2.0", of020().clusterNode());
-    }
-
-    @Test
-    void singleNodeKeepsQueuesUsersAndEncryptedDataOfVersion030() throws Exception {
-        assertKept("0.3.0", of030().singleNode());
-    }
-
-    @Test
-    void clusterNodeKeepsQueuesUsersAndEncryptedDataOfVersion030() throws Exception {
-        assertKept("0.3.0", of030().clusterNode());
-    }
-
-    @Test
-    void singleNodeKeepsStoreTransactionsAndSubscriptionsOfVersion040() throws Exception {
-        assertKept("0.4.0", of040().singleNode());
-    }
-
-    @Test
-    void clusterNodeKeepsStoreTransactionsAndSubscriptionsOfVersion040() throws Exception {
-        assertKept("0.4.0", of040().clusterNode());
+        try (RestNode node = RestNode.start(inspectorOf("0.2.0").grownNode())) {
+            assertKept("0.2.0", ReleaseInspector.inspectGrownNode(node.addresses()));
+            assertWorkContinues("0.2.0", node.addresses());
+        }
     }
 }

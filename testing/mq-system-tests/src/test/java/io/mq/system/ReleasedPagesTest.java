@@ -6,13 +6,13 @@ import io.mq.system.released.ReleaseInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Compares the reference pages with those of the released versions. Other tests compare the pages with the code. */
 class ReleasedPagesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
+    @FieldSource("io.mq.system.ReleaseCompatibility#RELEASES")
     void releasedSettingsAndErrorReasonsAreUnchanged(String release) throws IOException {
         assertKept(release, ReleaseInspector.pages(Path.of("../../docs")));
     }

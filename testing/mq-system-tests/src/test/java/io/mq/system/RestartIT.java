@@ -1,5 +1,6 @@
 package io.mq.system;
 
+import static io.mq.system.ExpectedStatuses.status;
 import static io.mq.system.NumberedMessages.assertStoredInOrder;
 import static io.mq.system.NumberedMessages.read;
 import static io.mq.system.NumberedMessages.send;
@@ -8,6 +9,7 @@ import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status.Code;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.mq.client.Consumer;
@@ -103,7 +105,7 @@ class RestartIT extends TransactionRecoveryTests {
                                 .setStart(StartPosition.newBuilder().setLatest(true))
                                 .build(),
                         member);
-        soon().ignoreExceptions()
+        soon().ignoreExceptionsMatching(status(Code.NOT_FOUND))
                 .until(() -> client
                         .calls()
                         .fetchOffsets(FetchOffsetsRequest.newBuilder()

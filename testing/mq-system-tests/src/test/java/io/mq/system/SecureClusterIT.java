@@ -2,6 +2,7 @@ package io.mq.system;
 
 import static io.mq.system.ClusterServers.SIZE;
 import static io.mq.system.ClusterServers.SOON;
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.SecureIT.change;
 import static io.mq.system.SecureIT.get;
 import static io.mq.system.SecureIT.listTopics;
@@ -10,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status.Code;
 import io.mq.core.tls.OpenSsl;
 import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
@@ -279,7 +280,9 @@ class SecureClusterIT {
     private void publishAndRead(ServerProcess node, String topic) throws IOException {
         try (TestClient client = client(node)) {
             await().atMost(SOON)
-                    .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+                    // The node may not have applied the feature level or the user yet.
+                    .ignoreExceptionsMatching(
+                            outage(Code.FAILED_PRECONDITION, Code.UNAUTHENTICATED, Code.PERMISSION_DENIED))
                     .until(() -> {
                         client.createTopic(topic, 1);
                         return true;

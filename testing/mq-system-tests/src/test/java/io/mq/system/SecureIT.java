@@ -13,6 +13,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.DescribeTopicRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.MessageQueueServiceGrpc;
@@ -143,7 +144,7 @@ class SecureIT {
     }
 
     private static void useWithoutSecurity(ServerOptions options) throws IOException {
-        try (InProcessNode open = InProcessNode.start(options);
+        try (EmbeddedBroker open = EmbeddedBrokers.like(options).start();
                 TestClient client = new TestClient(open.grpcAddress())) {
             client.createTopic("orders", 1);
             client.publish("orders", "from before");

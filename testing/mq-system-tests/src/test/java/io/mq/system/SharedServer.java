@@ -1,8 +1,9 @@
 package io.mq.system;
 
+import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 
-import io.grpc.StatusRuntimeException;
+import io.grpc.Status.Code;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
@@ -99,10 +100,11 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     public void afterAll(ExtensionContext context) throws IOException {
         try (TestClient client = new TestClient(running().grpcAddress())) {
             // Retry, because a group cannot be deleted until the node has noticed that its members are gone.
-            soon().ignoreExceptionsInstanceOf(StatusRuntimeException.class).until(() -> {
-                deleteTopicsAndGroups(client);
-                return true;
-            });
+            soon().ignoreExceptionsMatching(outage(Code.FAILED_PRECONDITION, Code.NOT_FOUND, Code.ABORTED))
+                    .until(() -> {
+                        deleteTopicsAndGroups(client);
+                        return true;
+                    });
         }
     }
 

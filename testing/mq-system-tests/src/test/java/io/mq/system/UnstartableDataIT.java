@@ -3,6 +3,7 @@ package io.mq.system;
 import static io.mq.system.ClusterServers.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.ListUsersRequest;
 import io.mq.proto.ListUsersResponse;
 import io.mq.proto.QueueFigures;
@@ -41,7 +42,8 @@ class UnstartableDataIT {
      */
     @Test
     void userWithManyRolesIsKept() throws Exception {
-        try (InProcessNode node = InProcessNode.start(unpack("many-roles.zip"));
+        try (EmbeddedBroker node =
+                        EmbeddedBrokers.like(unpack("many-roles.zip")).start();
                 TestClient client = new TestClient(node.grpcAddress())) {
             ListUsersResponse users = client.admin().listUsers(ListUsersRequest.getDefaultInstance());
 

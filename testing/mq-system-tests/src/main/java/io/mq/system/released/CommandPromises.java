@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -27,11 +25,6 @@ final class CommandPromises {
     private static final String CLI = "mq ";
     private static final String CLI_JAR = "../../clients/mq-cli/target/mq-cli.jar";
 
-    /** Matches the commands whose result does not depend on the data. The checks of all releases share one run of each. */
-    private static final Pattern WITHOUT_DATA = Pattern.compile("--(help|version|no-such-option)$");
-
-    private static final Map<String, List<String>> SHARED_RESULTS = new ConcurrentHashMap<>();
-
     private CommandPromises() {}
 
     /**
@@ -41,7 +34,7 @@ final class CommandPromises {
      * @param jar the options that name the server jar
      * @param commands the arguments of each command, separated by spaces
      * @param url a running server's URL, which replaces {@code URL} in the arguments
-     * @param cliHelp replaces the CLI jar for help commands; see {@link ReleaseInspector#withCliHelp}
+     * @param cliHelp replaces the CLI jar for help commands; see {@link ReleaseInspector#inspectCommands}
      */
     static Promises of(
             ServerOptions jar, Iterable<String> commands, String url, Optional<UnaryOperator<String>> cliHelp)
@@ -55,13 +48,9 @@ final class CommandPromises {
                 promises.add(command, lines(0, cliHelp.get().apply(arguments)));
                 continue;
             }
-            List<String> lines = SHARED_RESULTS.containsKey(command)
-                    ? SHARED_RESULTS.get(command)
-                    : run(program.withArguments(arguments.replace("URL", url).split(" ")));
-            if (WITHOUT_DATA.matcher(command).find()) {
-                SHARED_RESULTS.put(command, lines);
-            }
-            promises.add(command, lines);
+            promises.add(
+                    command,
+                    run(program.withArguments(arguments.replace("URL", url).split(" "))));
         }
         return promises;
     }

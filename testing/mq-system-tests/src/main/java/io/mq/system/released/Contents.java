@@ -1,6 +1,8 @@
 package io.mq.system.released;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
@@ -19,12 +21,12 @@ import io.mq.proto.PeekRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.TopicConfig;
 import io.mq.proto.TopicDescription;
-import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -36,6 +38,9 @@ final class Contents {
     /** Longer payloads are recorded as their size and checksum. */
     private static final int SHOWN_BYTES_MAX = 40;
 
+    /** The fields of a message that are recorded only if they are set. */
+    private static final List<String> RARE_FIELDS = List.of("create_time", "null_payload", "header_list");
+
     private final MessageQueueServiceBlockingStub calls;
     private final Promises found = new Promises();
 
@@ -44,31 +49,35 @@ final class Contents {
     }
 
     /** Reads an otherwise idle server. As a side effect, this increments the epochs of the idempotent producers. */
-    static Promises read(ServerProcess server)
-            throws IOException, InterruptedException, StatusException, TimeoutException {
-        ManagedChannel channel = NettyChannelBuilder.forTarget(server.grpcAddress())
+    static Promises read(Addresses node) throws IOException, InterruptedException, StatusException, TimeoutException {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(node.grpc())
                 .usePlaintext()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .build();
         try {
             Contents contents = new Contents(MessageQueueServiceGrpc.newBlockingStub(channel));
-            contents.addTopics();
+            contents.addTopics(node.url());
             contents.addGroups();
             contents.addProducers(channel);
-            QueuesAndUsers.read(server.httpUrl(), contents.found);
-            RestValues.add(server.httpUrl(), "GET /api/v1/transactions", "", contents.found);
+            QueuesAndUsers.read(node.url(), contents.found);
+            for (String path : List.of("transactions", "groups/callers-0", "groups/callers-1")) {
+                RestValues.add(node.url(), "GET /api/v1/" + path, "", contents.found);
+            }
             return contents.found;
         } finally {
             channel.shutdownNow();
         }
     }
 
-    private void addTopics() {
+    private void addTopics(String url) throws IOException, InterruptedException {
         List<String> names = calls.listTopics(ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
                 .map(topic -> topic.getName())
                 .toList();
         found.add("topics", names);
         for (String name : names) {
+            if (name.startsWith("prices-")) {
+                CompactionAndJobs.awaitCompacted(url, name, CompactionAndJobs.KEPT);
+            }
             TopicDescription topic = calls.describeTopic(
                             DescribeTopicRequest.newBuilder().setName(name).build())
                     .getTopic();
@@ -79,6 +88,9 @@ final class Contents {
                             "created at " + instant(topic.getCreatedAt()),
                             "config " + config(topic.getConfig()),
                             "partitions " + topic.getPartitionsCount()));
+            topic.getConfig()
+                    .getAllFields()
+                    .forEach((field, value) -> found.add("topic " + name, List.of(text(field, value))));
             // Do not record the messages of topics named "later-…". Each has a scheduled message that becomes due a
             // year after the release was recorded, and the topic's content changes at that time.
             if (!name.startsWith("later-")) {
@@ -87,6 +99,11 @@ final class Contents {
         }
     }
 
+    private static String text(FieldDescriptor field, Object value) {
+        return TextFormat.printer().printFieldToString(field, value).strip().replaceAll("\\s+", " ");
+    }
+
+    /** Returns the settings of 0.2.0 on one line, as the recordings before 0.5.0 have them. */
     private static String config(TopicConfig config) {
         return Stream.of(
                         config.hasRetention()
@@ -120,7 +137,7 @@ final class Contents {
     }
 
     private static String message(Message message) {
-        return "%d %s%s %s %s"
+        return "%d %s%s %s %s%s"
                 .formatted(
                         message.getOffset(),
                         instant(message.getTimestamp()),
@@ -128,7 +145,12 @@ final class Contents {
                                 ? " key '%s'".formatted(message.getKey().toStringUtf8())
                                 : "",
                         new TreeMap<>(message.getHeadersMap()),
-                        payload(message.getPayload()));
+                        payload(message.getPayload()),
+                        message.getAllFields().entrySet().stream()
+                                .filter(field ->
+                                        RARE_FIELDS.contains(field.getKey().getName()))
+                                .map(field -> " " + text(field.getKey(), field.getValue()))
+                                .collect(Collectors.joining()));
     }
 
     private static String payload(ByteString payload) {

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A text record of server behavior that clients rely on. Each line states one fact, and the lines are grouped under
@@ -44,6 +45,13 @@ public final class Promises {
 
     void add(String heading, Collection<String> more) {
         lines.computeIfAbsent(heading, key -> new ArrayList<>()).addAll(more);
+    }
+
+    /** Returns a copy that has only the matching headings. */
+    public Promises only(Predicate<String> isWanted) {
+        Promises wanted = new Promises();
+        headings().stream().filter(isWanted).forEach(heading -> wanted.add(heading, lines(heading)));
+        return wanted;
     }
 
     List<String> lines(String heading) {

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Records a release for later compatibility tests. This class runs the server jar named by {@code mq.system.server-jar}
@@ -35,11 +38,31 @@ public final class RecordCommand {
         ReleaseInspector inspector = new ReleaseInspector(recorded, work);
         record(ReleaseInspector.pages(released.resolve("docs")), recorded);
         storeOnSingleNode(inspector.serverIn("single"), recorded);
-        record(inspector.singleNode(), recorded);
         storeInCluster(ReleaseInspector.withoutSignIn(inspector.serverIn("cluster")), recorded);
-        record(inspector.clusterNode(), recorded);
+        Files.writeString(recorded.resolve(ReleaseInspector.TIME_FILE), Instant.now() + "\n");
+        inspectSingleNode(inspector, recorded);
+        inspectClusterNode(inspector, recorded);
         System.out.println("recorded in " + recorded);
         System.exit(0);
+    }
+
+    private static void inspectSingleNode(ReleaseInspector inspector, Path recorded) throws Exception {
+        ServerOptions options = inspector.singleNode();
+        try (ServerProcess server = ServerProcess.start(options)) {
+            Addresses node = Addresses.of(server, options);
+            record(inspector.inspectSingleNode(node), recorded);
+            record(inspector.inspectCommands(node, Optional.empty()), recorded);
+        }
+    }
+
+    private static void inspectClusterNode(ReleaseInspector inspector, Path recorded) throws Exception {
+        ServerOptions options = inspector.clusterNode();
+        try (ServerProcess server = ServerProcess.start(options)) {
+            ReleaseInspector.awaitMember(server);
+            Addresses node = Addresses.of(server, options);
+            record(ReleaseInspector.inspectKafka(node), recorded);
+            record(inspector.inspectClusterNode(node), recorded);
+        }
     }
 
     private static void record(Map<String, Promises> observed, Path recorded) throws IOException {
@@ -62,12 +85,14 @@ public final class RecordCommand {
     }
 
     private static void storeOnSingleNode(ServerOptions options, Path recorded) throws Exception {
-        for (int runNumber = 0; runNumber < 2; runNumber++) {
-            try (ServerProcess server = ServerProcess.start(small(options))) {
-                store(server.grpcAddress(), server.httpUrl(), runNumber);
-                if (runNumber == 0) {
-                    server.terminate();
-                    server.awaitExit(LIMIT);
+        try (KafkaData kafka = new KafkaData()) {
+            for (int runNumber = 0; runNumber < 2; runNumber++) {
+                try (ServerProcess server = ServerProcess.start(small(options))) {
+                    store(Addresses.of(server, options), kafka, runNumber);
+                    if (runNumber == 0) {
+                        server.terminate();
+                        server.awaitExit(LIMIT);
+                    }
                 }
             }
         }
@@ -80,14 +105,22 @@ public final class RecordCommand {
      * from the cluster, so that tests can start the first node by itself from its archived data.
      */
     private static void storeInCluster(ServerOptions options, Path recorded) throws Exception {
-        try (Cluster cluster = Cluster.launch(small(options), new LoopbackNetwork(), 3, Set.of())) {
+        try (KafkaData kafka = new KafkaData();
+                Cluster cluster = Cluster.launch(
+                        small(options).with("mq.cluster.election-timeout", "3s"),
+                        new LoopbackNetwork(),
+                        3,
+                        Set.of(Cluster.Feature.KAFKA))) {
             cluster.awaitReady(LIMIT);
             Node kept = cluster.nodes().get(0);
-            store(kept.grpcAddress(), kept.httpUrl(), 0);
+            // This node is not restarted, so it responds promptly in both runs.
+            Node entry = cluster.nodes().get(1);
+            Addresses addresses = new Addresses(entry.grpcAddress(), entry.httpUrl(), entry.kafkaAddress());
+            store(addresses, kafka, 0);
             kept.stop(LIMIT);
             cluster.start(kept);
             cluster.awaitReady(LIMIT);
-            store(kept.grpcAddress(), kept.httpUrl(), 1);
+            store(addresses, kafka, 1);
             for (Node other : cluster.nodes().subList(1, 3)) {
                 remove(other, kept);
             }
@@ -107,14 +140,23 @@ public final class RecordCommand {
         System.out.println(response.lines(request));
     }
 
-    private static void store(String grpcAddress, String url, int runNumber) throws Exception {
+    private static void store(Addresses node, KafkaData kafka, int runNumber) throws Exception {
         if (runNumber == 1) {
-            StoreAndMessaging.evictAndSnapshot(url);
+            StoreAndMessaging.evictAndSnapshot(node.url());
         }
-        try (StoredData data = new StoredData(grpcAddress)) {
+        try (StoredData data = new StoredData(node.grpc())) {
             data.write(runNumber);
         }
-        QueuesAndUsers.write(grpcAddress, url, runNumber);
-        StoreAndMessaging.write(grpcAddress, url, runNumber);
+        StoreAndMessaging.writeTiered(node.url(), runNumber);
+        StoreAndMessaging.write(node.grpc(), runNumber);
+        // The steps above cause checkpoints. Let those pass, so that the rest stays in the journal's tail.
+        TimeUnit.SECONDS.sleep(10);
+        if (runNumber == 1) {
+            CompactionAndJobs.awaitCompacted(node.url(), "prices-0", CompactionAndJobs.KEPT);
+        }
+        QueuesAndUsers.write(node.grpc(), node.url(), runNumber);
+        CompactionAndJobs.writeJobs(node.url(), runNumber);
+        CompactionAndJobs.writeCompacted(node.url(), runNumber);
+        kafka.write(node.kafka(), runNumber);
     }
 }

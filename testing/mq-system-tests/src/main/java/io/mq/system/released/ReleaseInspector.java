@@ -5,13 +5,13 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Starts a server on the data of a released version, and records how its APIs and commands respond. Results are
+ * Unpacks the data of a released version, and records how a node's APIs and the commands respond to it. Results are
  * returned as a map whose keys are the file names of the release's recording, such as {@code rest.txt}.
  */
 public final class ReleaseInspector {
@@ -27,6 +27,7 @@ public final class ReleaseInspector {
     static final String SINGLE_NODE = "single-node";
     static final String CLUSTER_NODE = "cluster-node";
     static final String STORE_SUFFIX = "-store.zip";
+    static final String TIME_FILE = "time.txt";
 
     private static final String NODE_ID = "n1";
 
@@ -35,13 +36,6 @@ public final class ReleaseInspector {
 
     private final Path recorded;
     private final Path work;
-    private ServerCheck afterwards = server -> {};
-    private Optional<UnaryOperator<String>> cliHelp = Optional.empty();
-
-    /** A further check of a running server. */
-    public interface ServerCheck {
-        void run(ServerProcess server) throws Exception;
-    }
 
     /**
      * Creates an inspector for one release.
@@ -54,69 +48,64 @@ public final class ReleaseInspector {
         this.work = work;
     }
 
-    /** Sets an action to run on each server after its responses have been recorded. */
-    public ReleaseInspector then(ServerCheck more) {
-        afterwards = more;
-        return this;
+    /** Unpacks the data that a single node wrote, and returns the options to start on it. */
+    public ServerOptions singleNode() throws IOException {
+        return options(SINGLE_NODE, SINGLE_NODE);
+    }
+
+    /** Like {@link #singleNode}, but the options start the first node of a new cluster. */
+    public ServerOptions grownNode() throws IOException {
+        return inCluster(singleNode());
+    }
+
+    /** Unpacks the data that a cluster's node wrote, and returns the options to start it by itself. */
+    public ServerOptions clusterNode() throws IOException {
+        return inCluster(options(CLUSTER_NODE, CLUSTER_NODE));
+    }
+
+    /** Returns a time at which nothing in the archives has expired. */
+    Instant soonAfterRecording() throws IOException {
+        return Instant.parse(Files.readString(recorded.resolve(TIME_FILE)).strip());
+    }
+
+    public Map<String, Promises> inspectSingleNode(Addresses node) throws Exception {
+        return Map.of(
+                SINGLE_NODE + ".txt",
+                Contents.read(node),
+                "rest.txt",
+                RestPromises.of(node.url(), headings("rest.txt")));
+    }
+
+    public static Map<String, Promises> inspectGrownNode(Addresses node) throws Exception {
+        return Map.of(SINGLE_NODE + ".txt", Contents.read(node));
+    }
+
+    public Map<String, Promises> inspectClusterNode(Addresses node) throws Exception {
+        return Map.of(
+                CLUSTER_NODE + ".txt",
+                Contents.read(node),
+                "cluster-rest.txt",
+                RestPromises.of(node.url(), headings("cluster-rest.txt")),
+                "metrics.txt",
+                MetricPromises.of(metrics(node)));
+    }
+
+    /** Call this before {@link #inspectClusterNode}, so that the metrics include a Kafka request. */
+    public static Map<String, Promises> inspectKafka(Addresses node) throws IOException {
+        return Map.of("kafka.txt", KafkaData.apiVersions(node.kafka()));
     }
 
     /**
-     * Avoids starting a JVM for each help command of the CLI.
+     * Runs the commands on another copy of the single node's data.
      *
-     * @param help returns the output for the given arguments, and throws unless the exit status is 0
+     * @param cliHelp avoids a JVM for each help command of the CLI. It returns the output for the given arguments, and
+     *     throws unless the exit status is 0.
      */
-    public ReleaseInspector withCliHelp(UnaryOperator<String> help) {
-        cliHelp = Optional.of(help);
-        return this;
-    }
-
-    private Map<String, Promises> finish(ServerProcess server, Map<String, Promises> found) throws Exception {
-        afterwards.run(server);
-        return found;
-    }
-
-    /** Starts a single node on the release's data, and records its responses. */
-    public Map<String, Promises> singleNode() throws Exception {
-        ServerOptions options = options(SINGLE_NODE, SINGLE_NODE);
-        try (ServerProcess server = ServerProcess.start(options)) {
-            return finish(
-                    server,
-                    Map.of(
-                            SINGLE_NODE + ".txt",
-                            Contents.read(server),
-                            "rest.txt",
-                            RestPromises.of(server.httpUrl(), headings("rest.txt")),
-                            "commands.txt",
-                            CommandPromises.of(
-                                    options(SINGLE_NODE, "commands"),
-                                    headings("commands.txt"),
-                                    server.httpUrl(),
-                                    cliHelp)));
-        }
-    }
-
-    /** Starts the first node of a new cluster on data that a single node wrote, and records the data that it serves. */
-    public Map<String, Promises> grownNode() throws Exception {
-        try (ServerProcess server = ServerProcess.start(inCluster(options(SINGLE_NODE, "grown-node")))) {
-            awaitMember(server);
-            return finish(server, Map.of(SINGLE_NODE + ".txt", Contents.read(server)));
-        }
-    }
-
-    /** Starts a node on the data that the release wrote in a cluster, and records its responses. */
-    public Map<String, Promises> clusterNode() throws Exception {
-        try (ServerProcess server = ServerProcess.start(inCluster(options(CLUSTER_NODE, CLUSTER_NODE)))) {
-            awaitMember(server);
-            return finish(
-                    server,
-                    Map.of(
-                            CLUSTER_NODE + ".txt",
-                            Contents.read(server),
-                            "cluster-rest.txt",
-                            RestPromises.of(server.httpUrl(), headings("cluster-rest.txt")),
-                            "metrics.txt",
-                            MetricPromises.of(metrics(server))));
-        }
+    public Map<String, Promises> inspectCommands(Addresses node, Optional<UnaryOperator<String>> cliHelp)
+            throws IOException {
+        return Map.of(
+                "commands.txt",
+                CommandPromises.of(options(SINGLE_NODE, "commands"), headings("commands.txt"), node.url(), cliHelp));
     }
 
     /** Reads the settings and error reasons from the reference pages. */
@@ -130,7 +119,7 @@ public final class ReleaseInspector {
 
     /** Returns options with the settings that the release's data needs, such as its master key. */
     ServerOptions serverIn(String directory) {
-        ServerOptions options = ServerOptions.in(work.resolve(directory));
+        ServerOptions options = ServerOptions.in(work.resolve(directory)).withKafka();
         Path settings = recorded.resolve("server.properties").toAbsolutePath();
         return Files.exists(settings) ? options.with("mq.config", settings.toString()) : options;
     }
@@ -187,7 +176,7 @@ public final class ReleaseInspector {
      * Waits until the node passes its readiness check. The "is ready" line on standard output is not enough, because a
      * cluster node prints it before a leader is elected.
      */
-    private static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
+    public static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
         HttpResponse<String> health =
                 poll(server.httpUrl() + "/health/ready", response -> response.statusCode() == 200);
         if (health.statusCode() != 200) {
@@ -201,19 +190,18 @@ public final class ReleaseInspector {
      * method polls until that metric appears. After a timeout it returns the incomplete page, and the comparison with
      * the release reports the missing metric.
      */
-    private static String metrics(ServerProcess server) throws IOException, InterruptedException {
-        return poll(server.httpUrl() + "/metrics", response -> response.body().contains("mq_group_lag_seconds{"))
+    private static String metrics(Addresses node) throws IOException, InterruptedException {
+        return poll(node.url() + "/metrics", response -> response.body().contains("mq_group_lag_seconds{"))
                 .body();
     }
 
     /** Returns the first response that matches, or the last one after the timeout. */
     private static HttpResponse<String> poll(String url, Predicate<HttpResponse<String>> isAwaited)
             throws IOException, InterruptedException {
-        HttpClient http = HttpClient.newHttpClient();
         HttpRequest request = HttpRequest.newBuilder(URI.create(url)).build();
         long end = System.nanoTime() + WAIT_MAX.toNanos();
         while (true) {
-            HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+            HttpResponse<String> response = RestValues.HTTP.send(request, BodyHandlers.ofString());
             if (isAwaited.test(response) || System.nanoTime() - end > 0) {
                 return response;
             }

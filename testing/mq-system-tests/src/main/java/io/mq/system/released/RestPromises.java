@@ -5,7 +5,6 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -15,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -31,26 +31,33 @@ final class RestPromises {
      */
     private static final Pattern CONSTANT = Pattern.compile("[A-Z][A-Z_]+");
 
+    private static final Pattern HEADER = Pattern.compile("([\\w-]+):(\\S+) ");
+
     private RestPromises() {}
 
     /**
      * Sends the requests in order.
      *
-     * @param requests lines with a method and a path, optionally followed by a media type and a body
+     * @param requests lines with a method and a path, optionally followed by a media type and a body. A line may
+     *     begin with one header, as {@code Name:value}.
      */
     static Promises of(String url, Iterable<String> requests) throws IOException, InterruptedException {
-        HttpClient http = HttpClient.newHttpClient();
         Promises promises = new Promises();
         for (String line : requests) {
-            String[] words = line.split(" ", 4);
+            Matcher header = HEADER.matcher(line);
+            boolean hasHeader = header.lookingAt();
+            String[] words = line.substring(hasHeader ? header.end() : 0).split(" ", 4);
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(URI.create(url + words[1])).timeout(TIMEOUT);
+            if (hasHeader) {
+                request.header(header.group(1), header.group(2));
+            }
             if (words.length < 4) {
                 request.method(words[0], BodyPublishers.noBody());
             } else {
                 request.method(words[0], BodyPublishers.ofString(words[3])).header("Content-Type", words[2]);
             }
-            promises.add(line, answer(http.send(request.build(), BodyHandlers.ofString())));
+            promises.add(line, answer(RestValues.HTTP.send(request.build(), BodyHandlers.ofString())));
         }
         return promises;
     }

@@ -9,9 +9,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,7 +28,11 @@ final class RestValues {
     private static final Pattern NOT_STORED =
             Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems)|state");
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final long POLL_MILLIS = 250;
+
+    static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private RestValues() {}
 
@@ -62,6 +69,16 @@ final class RestValues {
         }
         return JsonParser.parseString(
                 HTTP.send(request.build(), BodyHandlers.ofString()).body());
+    }
+
+    static void await(String url, Predicate<JsonObject> isAwaited) throws IOException, InterruptedException {
+        long end = System.nanoTime() + WAIT_MAX.toNanos();
+        while (!isAwaited.test(get(url, "").getAsJsonObject())) {
+            if (System.nanoTime() - end > 0) {
+                throw new IOException("%s still returns %s after %s".formatted(url, get(url, ""), WAIT_MAX));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
     }
 
     private static void flatten(String path, JsonElement value, List<String> lines) {

@@ -1,6 +1,5 @@
 package io.mq.system.released;
 
-import com.google.gson.JsonObject;
 import io.mq.jms.MqXAConnectionFactory;
 import io.mq.jms.internal.spi.NamedXid;
 import jakarta.jms.JMSConsumer;
@@ -11,8 +10,6 @@ import jakarta.jms.XAJMSContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -30,11 +27,14 @@ final class StoreAndMessaging {
     private StoreAndMessaging() {}
 
     /** Stores one set of data. {@code runNumber} is 0 before the server's restart and 1 after it. */
-    static void write(String grpcAddress, String url, int runNumber)
-            throws IOException, InterruptedException, XAException {
+    static void write(String grpcAddress, int runNumber) throws XAException {
         MqXAConnectionFactory factory = new MqXAConnectionFactory(grpcAddress);
         subscribe(factory, runNumber);
         prepare(factory, runNumber);
+    }
+
+    /** Leaves a topic whose oldest messages exist only in the store. */
+    static void writeTiered(String url, int runNumber) throws IOException, InterruptedException {
         RestPromises.send(
                 url,
                 "POST /api/v1/topics application/json {\"name\": \"tiered-%d\", \"config\": {\"localRetention\": \"1s\"}}"
@@ -43,6 +43,15 @@ final class StoreAndMessaging {
             RestPromises.send(
                     url, "POST /api/v1/topics/tiered-%d/messages text/plain %s".formatted(runNumber, TIERED_PAYLOAD));
         }
+        awaitEviction(url, runNumber);
+    }
+
+    private static void awaitEviction(String url, int runNumber) throws IOException, InterruptedException {
+        RestValues.await(
+                url + "/api/v1/topics/tiered-" + runNumber,
+                topic -> topic.has("localBytes")
+                        && topic.get("localBytes").getAsLong()
+                                < topic.get("tieredBytes").getAsLong() / 2);
     }
 
     /** Leaves a durable subscription with one acknowledged, one filtered and one waiting message. */
@@ -83,22 +92,9 @@ final class StoreAndMessaging {
      * before the second set is written, which must stay out of the checkpoint.
      */
     static void evictAndSnapshot(String url) throws IOException, InterruptedException {
-        await(
-                url + "/api/v1/topics/tiered-0",
-                topic -> topic.has("localBytes")
-                        && topic.get("localBytes").getAsLong()
-                                < topic.get("tieredBytes").getAsLong() / 2);
+        awaitEviction(url, 0);
         RestPromises.send(url, "POST /api/v1/snapshots");
-        await(url + "/api/v1/snapshots/status", status -> status.toString().contains("\"succeeded\""));
-    }
-
-    private static void await(String url, Predicate<JsonObject> isAwaited) throws IOException, InterruptedException {
-        long end = System.nanoTime() + WAIT_MAX.toNanos();
-        while (!isAwaited.test(RestValues.get(url, "").getAsJsonObject())) {
-            if (System.nanoTime() - end > 0) {
-                throw new IOException("%s still returns %s after %s".formatted(url, RestValues.get(url, ""), WAIT_MAX));
-            }
-            TimeUnit.SECONDS.sleep(1);
-        }
+        RestValues.await(
+                url + "/api/v1/snapshots/status", status -> status.toString().contains("\"succeeded\""));
     }
 }

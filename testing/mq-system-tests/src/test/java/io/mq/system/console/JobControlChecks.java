@@ -34,7 +34,8 @@ final class JobControlChecks {
                 .press("Edit settings")
                 .fill("Rate limit", "0.5")
                 .keys(Keys.ENTER)
-                .sees("Rate limit 0.5");
+                .sees("Rate limit 0.5")
+                .sees("The most deliveries per second");
         browser.press("Pause")
                 .fill("Duration", "1h")
                 .keys(Keys.ENTER)

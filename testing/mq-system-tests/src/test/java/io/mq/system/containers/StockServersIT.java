@@ -1,5 +1,6 @@
 package io.mq.system.containers;
 
+import static io.mq.core.error.ExpectedErrors.type;
 import static io.mq.system.containers.StockNode.CONTEXT_ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -142,7 +143,10 @@ class StockServersIT {
         NODES.get(2).launch(NODES, "--authority", authority);
         for (StockNode node : NODES) {
             MqServerContainer.route(node.name(), node.server());
-            node.server().await().ignoreExceptions().untilAsserted(() -> node.report("threads"));
+            node.server()
+                    .await()
+                    .ignoreExceptionsMatching(type(IOException.class))
+                    .untilAsserted(() -> node.report("threads"));
             BEFORE.put(node, SHARED_STATE.stream().collect(Collectors.toMap(report -> report, node::report)));
         }
     }

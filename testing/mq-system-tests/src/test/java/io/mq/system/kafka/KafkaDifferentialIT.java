@@ -1,5 +1,6 @@
 package io.mq.system.kafka;
 
+import static io.mq.core.error.ExpectedErrors.type;
 import static io.mq.system.kafka.WithKafka.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import io.mq.system.SharedServer;
 import io.mq.system.kafka.Operations.Outcome;
 import io.mq.system.kafka.RandomOperations.Step;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +37,7 @@ class KafkaDifferentialIT {
     void mqRespondsLikeKafka(@TempDir Path directory) throws IOException {
         try (ApacheKafka server = ApacheKafka.start(directory);
                 WireClient toKafka = eventually()
-                        .ignoreExceptions()
+                        .ignoreExceptionsMatching(type(SocketException.class))
                         .until(() -> new WireClient(server.address()), Objects::nonNull);
                 WireClient toMq = new WireClient(SharedServer.kafkaAddress())) {
             Operations kafka = new Operations(toKafka);

@@ -13,6 +13,8 @@ import io.mq.client.ProducerConfig;
 import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.DeleteTokenRequest;
+import io.mq.system.ReleaseCompatibility;
+import io.mq.system.released.Promises;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.LoopbackNetwork;
 import io.mq.testkit.cluster.Node;
@@ -100,6 +102,16 @@ class ClientLibrariesIT {
         run(Library.PYTHON, "-B", "-m", "unittest", "discover", CHECKOUT + "/clients/python/tests");
         run("cp", "-R", CHECKOUT + "/clients/node/test", "node_modules/mq-client");
         run("npm", "--prefix", "node_modules/mq-client", "test");
+    }
+
+    @Test
+    void releasedNamesSignaturesAndOptionsAreKept() throws IOException {
+        run("sh", "-ec", "\"$0\" -B api.py >python.txt; node api.mjs >node.txt", Library.PYTHON);
+
+        for (String file : List.of("python.txt", "node.txt")) {
+            ReleaseCompatibility.assertKept(
+                    ReleaseCompatibility.NEWEST, Map.of(file, Promises.read(installed.resolve(file))));
+        }
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.mq.system.libraries;
 
+import static io.mq.system.ExpectedStatuses.outage;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status.Code;
 import io.mq.proto.DescribeConsumerGroupRequest;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.DescribeTopicRequest;
@@ -65,12 +67,14 @@ final class Trial implements AutoCloseable {
 
     void awaitSettled() {
         Driver.eventually()
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(outage(Code.NOT_FOUND))
                 .untilAsserted(() -> assertThat(group().getLag()).isZero());
     }
 
     List<Message> awaitDeadLetters(int count) {
-        return Driver.eventually().ignoreExceptions().until(() -> stored(name + ".dlq"), dead -> dead.size() >= count);
+        return Driver.eventually()
+                .ignoreExceptionsMatching(outage(Code.NOT_FOUND))
+                .until(() -> stored(name + ".dlq"), dead -> dead.size() >= count);
     }
 
     /** Returns a topic's messages by partition and offset. */

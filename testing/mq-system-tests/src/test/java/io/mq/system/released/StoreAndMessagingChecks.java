@@ -7,8 +7,8 @@ import io.mq.client.ConsumedMessage;
 import io.mq.client.Consumer;
 import io.mq.client.ConsumerConfig;
 import io.mq.client.MqClient;
+import io.mq.core.command.FeatureLevels;
 import io.mq.jms.MqXAConnectionFactory;
-import io.mq.testkit.process.ServerProcess;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.XAJMSContext;
 import java.io.IOException;
@@ -28,19 +28,21 @@ public final class StoreAndMessagingChecks {
     private StoreAndMessagingChecks() {}
 
     /** Uses the first set of data at the release's feature level, and the second after the upgrade. */
-    public static void assertUsableAcrossTheUpgrade(ServerProcess server, int releasedLevel) throws Exception {
-        assertUsable(server.grpcAddress(), 0);
-        StoreAndMessaging.evictAndSnapshot(server.httpUrl());
-        assertThat(featureLevel(server)).isEqualTo(releasedLevel);
-
-        RestPromises.send(server.httpUrl(), "POST /api/v1/cluster/upgrade");
-        assertThat(featureLevel(server)).isGreaterThan(releasedLevel);
-        assertUsable(server.grpcAddress(), 1);
+    public static void assertUsableAcrossTheUpgrade(Addresses node, int releasedLevel) throws Exception {
+        assertUsable(node.grpc(), 0);
+        StoreAndMessaging.evictAndSnapshot(node.url());
+        assertUpgradesFrom(node, releasedLevel);
+        assertUsable(node.grpc(), 1);
     }
 
-    private static int featureLevel(ServerProcess server) throws IOException, InterruptedException {
-        JsonObject cluster =
-                RestValues.get(server.httpUrl() + "/api/v1/cluster", "").getAsJsonObject();
+    static void assertUpgradesFrom(Addresses node, int releasedLevel) throws IOException, InterruptedException {
+        assertThat(featureLevel(node)).isEqualTo(releasedLevel);
+        RestPromises.send(node.url(), "POST /api/v1/cluster/upgrade");
+        assertThat(featureLevel(node)).isEqualTo(FeatureLevels.NEWEST);
+    }
+
+    private static int featureLevel(Addresses node) throws IOException, InterruptedException {
+        JsonObject cluster = RestValues.get(node.url() + "/api/v1/cluster", "").getAsJsonObject();
         return cluster.get("featureLevel").getAsInt();
     }
 

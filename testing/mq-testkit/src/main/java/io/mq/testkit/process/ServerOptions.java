@@ -44,13 +44,17 @@ public record ServerOptions(
     private static final List<String> SMALL_HEAP =
             List.of("-Xmx256m", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:+UseSerialGC");
 
-    /** JIT options for a JVM that exits too soon to benefit from the optimizing compiler. */
+    /** Options for a JVM that exits too soon to benefit from the optimizing compiler. */
     public static final List<String> QUICK_COMPILER = List.of(
             "-XX:TieredStopAtLevel=1",
             // Keep the normal code cache size. TieredStopAtLevel=1 would shrink it to 48 MB.
             "-XX:ReservedCodeCacheSize=240m",
             // Compile methods earlier than usual, which takes less CPU time than interpreting them.
-            "-XX:CompileThresholdScaling=0.3");
+            "-XX:CompileThresholdScaling=0.3",
+            // Huge pages halve the page faults. A system without them gets neither an error nor a warning.
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-Xlog:pagesize=off",
+            "-XX:+UseTransparentHugePages");
 
     /**
      * JVM options that halve the CPU time of startup. They cost throughput and memory, which most tests do not depend on.

@@ -61,19 +61,20 @@ final class SharedClassArchive {
         }
     }
 
-    /** Runs a secured one-node cluster, which loads the most classes. */
+    /** Runs a secured one-node cluster with the Kafka listener, which loads the most classes. */
     private static void record(ServerOptions options, Path archive) throws IOException, InterruptedException {
         Login login = SecuredDirectory.secure(
                 options,
                 "--new-authority",
                 options.directory().resolve("authority").toString());
         String cluster = "127.0.0.1:" + Ports.freeInARow(2);
-        ServerOptions node = options.withArguments(
-                "--addr=127.0.0.1:" + Ports.free(),
-                "--http-addr=127.0.0.1:" + Ports.free(),
-                "--data-dir=data",
-                "--cluster-addr=" + cluster,
-                "--cluster-seeds=" + cluster);
+        ServerOptions node = options.withKafka()
+                .withArguments(
+                        "--addr=127.0.0.1:" + Ports.free(),
+                        "--http-addr=127.0.0.1:" + Ports.free(),
+                        "--data-dir=data",
+                        "--cluster-addr=" + cluster,
+                        "--cluster-seeds=" + cluster);
         Path recorded = options.directory().resolve("classes.jsa");
         ClassArchive.record(node, recorded, server -> train(server, login));
         Files.move(recorded, archive, StandardCopyOption.ATOMIC_MOVE);

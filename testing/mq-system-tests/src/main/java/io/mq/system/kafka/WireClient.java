@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -18,21 +19,23 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.utils.Utils;
 
 /** Sends single requests with Kafka's message classes, without the checks and retries of Kafka's clients. */
-final class WireClient implements Closeable {
+public final class WireClient implements Closeable {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Socket socket;
     private final DataInputStream in;
 
-    WireClient(String address) throws IOException {
+    public WireClient(String address) throws IOException {
         socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 HostAndPort.fromString(address).getPort());
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) WithKafka.PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         in = new DataInputStream(socket.getInputStream());
     }
 
-    <T extends ApiMessage> T call(ApiMessage request, int version, Class<T> responseType) {
+    public <T extends ApiMessage> T call(ApiMessage request, int version, Class<T> responseType) {
         RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "differential", 0);
         byte[] frame =
                 Utils.toArray(RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version));

@@ -1,0 +1,2 @@
+/** Exercises the Kafka listener of a real server. */
+package io.mq.system.kafka;

@@ -1,0 +1,138 @@
+package io.mq.system.released;
+
+import com.google.common.io.Closer;
+import io.mq.cluster.jgroups.JGroupsPeers;
+import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.node.ClusterIdentity;
+import io.mq.cluster.node.ClusterNode;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.BrokerConfig;
+import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.config.Configuration;
+import io.mq.core.config.NodeSettings;
+import io.mq.core.config.Settings;
+import io.mq.core.session.Sessions;
+import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.tls.NodeTls;
+import io.mq.ejb.derby.DerbyCheckpointStore;
+import io.mq.ejb.startup.BrokerServices;
+import io.mq.grpc.GrpcServer;
+import io.mq.grpc.transport.GrpcConfig;
+import io.mq.kafka.KafkaServer;
+import io.mq.testkit.process.ServerOptions;
+import io.mq.web.WebFixture;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Properties;
+import org.awaitility.Awaitility;
+
+/**
+ * A node in the test's JVM, without Payara and the launcher. Unlike the embedded broker, it serves REST and can be the
+ * only node of a cluster, which the recordings need. It lacks {@code /health}, which Payara serves.
+ */
+public final class RestNode implements Closeable {
+
+    /** The heap size for the memory budget, which is that of the tests' servers. */
+    private static final long HEAP_BYTES = 256L << 20;
+
+    private final Closer parts = Closer.create();
+    private Addresses addresses;
+
+    private RestNode() {}
+
+    /** Starts a node with a server's settings and arguments, and waits until it is ready. */
+    public static RestNode start(ServerOptions options) throws IOException {
+        return startAt(Instant.now(), options);
+    }
+
+    /** Starts a node whose clock runs on from the given time. */
+    public static RestNode startAt(Instant time, ServerOptions options) throws IOException {
+        RestNode node = new RestNode();
+        try {
+            node.open(options, clockFrom(time));
+            return node;
+        } catch (IOException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    static InstantSource clockFrom(Instant time) {
+        return InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), time));
+    }
+
+    private void open(ServerOptions options, InstantSource clock) throws IOException {
+        Configuration configuration = configuration(options);
+        BrokerServices services = BrokerServices.start(
+                configuration,
+                NodeTls.NONE,
+                ExternalUsers.NONE,
+                metrics ->
+                        openBroker(configuration, BrokerPlatform.real(metrics).withClock(clock)));
+        parts.register(services::close);
+        Broker broker = services.broker();
+        Sessions sessions = services.sessions();
+
+        GrpcServer grpc = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, NodeTls.NONE);
+        parts.register(grpc);
+        broker.status().setGrpcAddresses(grpc.addresses());
+        KafkaServer kafka = KafkaServer.start(configuration, broker, sessions, NodeTls.NONE);
+        parts.register(kafka::close);
+        WebFixture web = new WebFixture(new WebFixture.Node(
+                configuration, broker, sessions, services.metrics().registry()));
+        parts.register(web::stopServing);
+
+        addresses = new Addresses(
+                "127.0.0.1:" + grpc.addresses().get(0).getPort(),
+                "http://127.0.0.1:" + web.address().getPort(),
+                options.kafkaAddress());
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(broker.status()::health, health -> health.isReady());
+    }
+
+    private Broker openBroker(Configuration configuration, BrokerPlatform platform) {
+        BrokerConfig config = BrokerConfig.from(configuration, HEAP_BYTES);
+        Optional<ClusterConfig> cluster = ClusterConfig.from(configuration);
+        if (cluster.isEmpty()) {
+            ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());
+            return Broker.open(config, platform, DerbyCheckpointStore.withoutLog());
+        }
+        ClusterNode member = new ClusterNode(cluster.get(), JGroupsPeers::connect);
+        parts.register(member);
+        return Broker.open(config, platform, DerbyCheckpointStore.withoutLog(), member);
+    }
+
+    static Configuration configuration(ServerOptions options) throws IOException {
+        Properties all = new Properties();
+        String file = options.settings().get(NodeSettings.CONFIG.key());
+        if (file != null) {
+            try (Reader in = Files.newBufferedReader(Path.of(file))) {
+                all.load(in);
+            }
+        }
+        options.settings().forEach(all::setProperty);
+        Settings.all().forEach(setting -> {
+            int index = options.arguments().indexOf(setting.option());
+            if (index >= 0) {
+                all.setProperty(setting.key(), options.arguments().get(index + 1));
+            }
+        });
+        all.setProperty(NodeSettings.DATA_DIR.key(), options.dataDirectory().toString());
+        return Configuration.read(all.stringPropertyNames(), key -> Optional.ofNullable(all.getProperty(key)));
+    }
+
+    public Addresses addresses() {
+        return addresses;
+    }
+
+    @Override
+    public void close() throws IOException {
+        parts.close();
+    }
+}
