@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <mq.version>0.5.0-SNAPSHOT</mq.version>
+    <mq.version>0.6.0-SNAPSHOT</mq.version>
   </properties>
 
   <repositories>
@@ -24,6 +24,18 @@
       <artifactId>mq-client</artifactId>
       <version>${mq.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-embedded</artifactId>
+      <version>${mq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>5.13.4</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -32,6 +44,10 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

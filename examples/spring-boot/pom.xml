@@ -12,7 +12,7 @@
   <version>1.0</version>
 
   <properties>
-    <mq.version>0.5.0-SNAPSHOT</mq.version>
+    <mq.version>0.6.0-SNAPSHOT</mq.version>
   </properties>
 
   <repositories>
@@ -31,6 +31,27 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-embedded</artifactId>
+      <version>${mq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

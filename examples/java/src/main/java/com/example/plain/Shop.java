@@ -10,11 +10,12 @@ import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
 import io.mq.client.Published;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Publishes three orders, and reads them in a consumer group. */
 public final class Shop {
-    private static final String TOPIC = "java-orders";
+    static final String TOPIC = "java-orders";
     private static final int ORDERS = 3;
 
     private Shop() {}
@@ -22,10 +23,15 @@ public final class Shop {
     public static void main(String[] arguments) {
         String broker = System.getenv().getOrDefault("SHOP_BROKER", "localhost:50051");
         try (MqClient client = MqClient.forAddresses(List.of(broker.split(","))).build()) {
-            client.admin().createTopic(TOPIC, 4).join();
-            publish(client);
-            consume(client);
+            run(client);
         }
+    }
+
+    /** Returns the orders that were received. */
+    static List<String> run(MqClient client) {
+        client.admin().createTopic(TOPIC, 4).join();
+        publish(client);
+        return consume(client);
     }
 
     private static void publish(MqClient client) {
@@ -41,19 +47,20 @@ public final class Shop {
         }
     }
 
-    private static void consume(MqClient client) {
+    private static List<String> consume(MqClient client) {
         ConsumerConfig config =
                 ConsumerConfig.group("java-billing", TOPIC).manualCommit().build();
         try (Consumer consumer = client.consumer(config)) {
-            int received = 0;
-            while (received < ORDERS) {
+            List<String> received = new ArrayList<>();
+            while (received.size() < ORDERS) {
                 for (ConsumedMessage message : consumer.poll(Duration.ofSeconds(1))) {
                     System.out.println("received " + message.payloadText());
-                    received++;
+                    received.add(message.payloadText());
                 }
                 // Commit after processing, so that a crash repeats messages instead of losing them.
                 consumer.commitSync();
             }
+            return received;
         }
     }
 }

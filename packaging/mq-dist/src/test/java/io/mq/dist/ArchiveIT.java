@@ -92,6 +92,7 @@ class ArchiveIT {
                 .contains(
                         "/MqClient.java",
                         "/MqClient.html",
+                        "/EmbeddedBroker.html",
                         "/Compression.java",
                         "/Compression.html",
                         "/PublishRequest.java");
@@ -116,6 +117,7 @@ class ArchiveIT {
         String jars = shell.run("""
                 "$JAVA_HOME/bin/jar" -xf "$UNPACKED/mq-server.jar" mq/mq.ear
                 { "$JAVA_HOME/bin/jar" -tf mq/mq.ear; ls "$UNPACKED/lib"; } | grep 'jar$'
+                "$JAVA_HOME/bin/jar" -tf "$UNPACKED/mq-embedded.jar" | grep -o 'lib/.*jar$'
                 """);
 
         assertThat(jars.lines())

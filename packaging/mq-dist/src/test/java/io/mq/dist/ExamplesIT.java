@@ -8,16 +8,21 @@ import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds the archive's examples against the packaged Maven repository, and runs them against the archive's server. */
 class ExamplesIT {
     private static final String SPRING_BOOT_3 = "3.5.16";
+
+    /** The build downloads libraries, and runs the tests of four projects. */
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
     /** Builds all projects in one Maven process. They do not inherit from it. */
     private static final String AGGREGATOR = """
@@ -29,6 +34,7 @@ class ExamplesIT {
               <packaging>pom</packaging>
               <modules>
                 <module>debezium</module>
+                <module>isolation</module>
                 <module>java</module>
                 <module>jakarta-ee</module>
                 <module>message-driven-bean</module>
@@ -50,13 +56,15 @@ class ExamplesIT {
     static void buildAndStart() throws IOException {
         shell = new Shell(home);
         shell.export("MQ", home.resolve("mq-" + Shell.VERSION));
+        // ArchiveIT starts the server without these shortcuts.
         shell.export(
                 "JAVA_TOOL_OPTIONS",
                 System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " -XX:+UseSerialGC "
-                        + String.join(" ", ServerOptions.QUICK_COMPILER));
+                        + String.join(" ", ServerOptions.QUICK_START));
+        shell.export("ISOLATION", Path.of("src/isolation").toAbsolutePath());
         shell.run("""
                 tar -xzf "$DIST/mq-$VERSION.tar.gz"
-                cp -R "$MQ"/examples/* .
+                cp -R "$MQ"/examples/* "$ISOLATION" .
                 ln -s "$JAVA_HOME/bin/java" "$JAVA_HOME/bin/jar" bin
                 """);
         linkDownloads();
@@ -93,12 +101,13 @@ class ExamplesIT {
         shell.export("BOOT", SPRING_BOOT_3);
         shell.run("""
                 cp -R spring-boot spring-boot-3
+                rm -r spring-boot-3/src/test
                 sed "s/<version>4[^<]*/<version>$BOOT/; s/starter-webmvc/starter-web/; s/shop-spring-boot/&-3/" \\
                     spring-boot/pom.xml >spring-boot-3/pom.xml
                 jar -xf "$DIST/mq-client-$VERSION-repository.zip"
                 for pom in */pom.xml; do ln -s "../mq-client-$VERSION-repository" "${pom%/*}"; done
-                "$MVN" -B -q --strict-checksums -Dmaven.repo.local="$HOME/m2" package
                 """);
+        shell.run("\"$MVN\" -B -q --strict-checksums -Dmaven.repo.local=\"$HOME/m2\" package", BUILD_TIMEOUT);
     }
 
     @AfterAll
@@ -108,6 +117,13 @@ class ExamplesIT {
         }
         // JUnit would log a warning for each link that leaves its temporary directory.
         shell.run("rm -rf m2 bin");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"isolation", "java", "spring-boot", "spring-jms"})
+    void buildHasRunTheTestsWithAnEmbeddedBroker(String project) throws IOException {
+        assertThat(shell.run("cat %s/target/surefire-reports/*Test.txt".formatted(project)))
+                .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
     }
 
     @Test
@@ -122,6 +138,8 @@ class ExamplesIT {
                 .venv/bin/python -m pip install --no-index "$DIST"/mq_client-*.whl >&2
                 .venv/bin/python shop.py
                 """);
+        assertThat(shell.run("cd python; MQ_EMBEDDED_JAR=$MQ/mq-embedded.jar .venv/bin/python -m unittest 2>&1"))
+                .contains("Ran 2 tests");
     }
 
     @Test
@@ -132,6 +150,8 @@ class ExamplesIT {
                 HOME=$USER_HOME npm install --ignore-scripts --no-audit --prefer-offline "$DIST"/mq-client-*.tgz >&2
                 node shop.js
                 """);
+        assertThat(shell.run("cd node; MQ_EMBEDDED_JAR=$MQ/mq-embedded.jar node shop.test.js"))
+                .contains(" pass 2");
     }
 
     private static void assertPrintsItsOrdersAndCommits(String example, String script) throws IOException {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,7 +110,7 @@ class LauncherIT {
         shell.define("mvn", """
                 [ "$1" != -v ] || { echo Apache Maven 3.9.0; exit; }
                 echo "$@" >>"$HOME/maven"
-                case $* in *"${FAIL:-never}"*) echo '[ERROR] FooTest.claim'; exit 1 ;; esac
+                case $* in *"${FAIL:-never}"*) echo '[ERROR] FooTest.claim'; exit 1 ;; *spotless*) exit ;; esac
                 echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1.0 s -- in FooTest'
                 echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0'
                 echo '2.0 1.0 4 FooTest' >>"$TEST_COSTS"
@@ -132,7 +133,8 @@ class LauncherIT {
                 .contains("Passed: 9 tests, 0 skipped", "4 FooTest", "12  all 3 classes");
         assertThat(Files.readAllLines(home.resolve("maven")))
                 .satisfiesExactlyInAnyOrder(
-                        call -> assertThat(call).endsWith("-Pfast verify -q"),
+                        call -> assertThat(call).endsWith("-Pfast,lint verify -q"),
+                        call -> assertThat(call).endsWith("spotless:check"),
                         call -> assertThat(call).endsWith("-Pslow test -q"),
                         call -> assertThat(call).endsWith("-Pslow -DskipUnitTests verify -q"));
         assertThat(home.resolve("apt"))
@@ -154,6 +156,7 @@ class LauncherIT {
     void slowTierRebuildsOnlyIfBuildIsOutdated() throws IOException {
         prepareTestRun();
         shell.run("touch -t 202001010000 packaging/mq-dist/src packaging/mq-dist/src/*");
+        shell.export("LINT_TIER", "none");
 
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("PATH=$HOME/bin ./mq test");
@@ -162,6 +165,69 @@ class LauncherIT {
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
         shell.run("touch -t 201901010000 target/built-tests");
         assertThat(shell.run("PATH=$HOME/bin ./mq test --slow")).contains("Building");
+    }
+
+    @Test
+    void buildWithoutErrorProneDoesNotCountAsLinted() throws IOException {
+        prepareTestRun();
+        shell.run("touch -t 202001010000 packaging/mq-dist/src packaging/mq-dist/src/*");
+
+        shell.run("PATH=$HOME/bin ./mq test");
+        assertThat(home.resolve("maven")).content().doesNotContain("lint", "spotless");
+        shell.run("PATH=$HOME/bin; ./mq test --slow && ./mq test --slow");
+        assertThat(home.resolve("maven")).content().containsOnlyOnce("-Pfast,lint verify -DskipTests");
+    }
+
+    @Test
+    void partsOfCiRunEachTestClassAndTheLintersOnce() throws IOException {
+        prepareCiRun();
+
+        String excluded = shell.run("for i in 1 2 3; do .ci/run $i/3; grep java target/other-parts.txt; done | sort");
+
+        assertThat(excluded.lines())
+                .containsExactly(
+                        "ATest.java",
+                        "ATest.java",
+                        "BTest.java",
+                        "BTest.java",
+                        "CIT.java",
+                        "CIT.java",
+                        "DIT.java",
+                        "DIT.java");
+        assertThat(Files.readAllLines(home.resolve("calls")))
+                .allMatch(
+                        call -> call.contains("-Dsurefire.excludesFile=") && call.contains("-Dfailsafe.excludesFile="))
+                .map(call -> call.replaceAll(" -D.*", ""))
+                .containsExactly(
+                        "fast test",
+                        "fast test --slow",
+                        "none test",
+                        "none test --slow",
+                        "none test",
+                        "none test --slow");
+    }
+
+    @Test
+    void ciRunsEverythingWithoutAPartAndNothingWithAnInvalidOne() throws IOException {
+        prepareCiRun();
+
+        for (String part : List.of("0/3", "4/3", "2", "1/0", "a/b", "1/2 2/2")) {
+            assertThat(shell.runExpectingFailure(".ci/run " + part)).contains("is not a part");
+        }
+        shell.run(".ci/run");
+
+        assertThat(Files.readAllLines(home.resolve("calls"))).containsExactly("fast test", "fast test --slow");
+    }
+
+    private void prepareCiRun() throws IOException {
+        shell.define("record", "echo \"$LINT_TIER $*\" >>calls");
+        shell.run("""
+                mv bin/record mq
+                mkdir -p .ci module/src/test/java
+                cp "$CHECKOUT/.ci/run" .ci
+                (cd module/src/test/java && touch ATest.java BTest.java CIT.java DIT.java)
+                git init -q -b main && git add module
+                """);
     }
 
     @ParameterizedTest

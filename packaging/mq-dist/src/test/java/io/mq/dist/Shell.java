@@ -32,7 +32,11 @@ final class Shell {
     /** A command that may still be running. Closing the job kills the command. */
     record Job(Process process, Path output, Path errors) implements AutoCloseable {
         Outcome end() throws IOException {
-            await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT).until(() -> !process.isAlive());
+            return end(TIMEOUT);
+        }
+
+        private Outcome end(Duration timeout) throws IOException {
+            await().pollInterval(Duration.ofMillis(10)).atMost(timeout).until(() -> !process.isAlive());
             return new Outcome(process.exitValue(), Files.readString(output), Files.readString(errors));
         }
 
@@ -105,9 +109,15 @@ final class Shell {
 
     /** Runs a script, asserts that it succeeds, and returns its standard output. */
     String run(String script) throws IOException {
-        Outcome outcome = attempt(script);
-        assertThat(outcome.status()).as("%s%n%s", script, outcome).isZero();
-        return outcome.output();
+        return run(script, TIMEOUT);
+    }
+
+    String run(String script, Duration timeout) throws IOException {
+        try (Job job = start(script)) {
+            Outcome outcome = job.end(timeout);
+            assertThat(outcome.status()).as("%s%n%s", script, outcome).isZero();
+            return outcome.output();
+        }
     }
 
     /** Runs a script, asserts that it fails, and returns its standard error. */
