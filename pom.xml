@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A persistent, distributed message queue for Jakarta EE and gRPC.</description>
@@ -33,6 +33,7 @@
     <module>mq-web</module>
     <module>mq-ear</module>
     <module>packaging/mq-war</module>
+    <module>packaging/mq-embedded</module>
     <module>mq-server</module>
     <module>testing/mq-testkit</module>
     <module>testing/mq-system-tests</module>
@@ -43,15 +44,19 @@
   </modules>
 
   <properties>
+    <!-- Test JVMs spend much of their time on loading classes and on page faults. Huge pages are optional, so a system
+         without them gets neither an error nor a warning. -->
+    <test.jvm>-XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off -XX:+UseTransparentHugePages</test.jvm>
     <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
          Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.
          .mvn/jvm.config does the same for Maven. Compiling methods early takes less CPU time than interpreting them. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.3 -XX:+UseSerialGC -Xms256m</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.3 ${test.jvm}</argLine>
     <!-- The number of test JVMs of a module that other modules wait for. -->
     <test.forks>2</test.forks>
     <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <lint.failOnWarning>false</lint.failOnWarning>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
@@ -74,6 +79,8 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The Kafka listener uses internal classes of this version, and the benchmarks compare mq with it. -->
     <kafka.version>4.4.0</kafka.version>
+    <!-- The Jersey version that Payara Micro bundles. -->
+    <jersey.version>3.1.11</jersey.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.13.4</junit.version>
@@ -94,7 +101,7 @@
     <!-- A directory in target that each build empties before it copies libraries there. -->
     <fresh.libraries>none</fresh.libraries>
     <!-- The newest release. The API checks compare with it. -->
-    <released.directory>${maven.multiModuleProjectDirectory}/testing/mq-system-tests/released/0.4.0</released.directory>
+    <released.directory>${maven.multiModuleProjectDirectory}/testing/mq-system-tests/released/0.5.0</released.directory>
   </properties>
 
   <dependencyManagement>
@@ -367,40 +374,9 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <!-- This compiler loads Error Prone once. As a javac plugin, it would be loaded for each compilation. -->
-            <compilerId>javac-with-errorprone</compilerId>
             <proc>none</proc>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <!-- Error Prone runs in Maven's JVM and needs javac's internal packages, which .mvn/jvm.config opens. The
-                 InvalidBlockTag check is off, because it rejects Javadoc's @hidden. -->
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XepDisableWarningsInGeneratedCode</arg>
-              <arg>-XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
-              <arg>-Xep:DefaultCharset:ERROR</arg>
-              <arg>-Xep:FutureReturnValueIgnored:ERROR</arg>
-              <arg>-Xep:GuardedBy:ERROR</arg>
-              <arg>-Xep:NarrowingCompoundAssignment:ERROR</arg>
-              <arg>-Xep:StringSplitter:OFF</arg>
-              <arg>-Xep:MissingSummary:OFF</arg>
-              <arg>-Xep:InvalidBlockTag:OFF</arg>
-            </compilerArgs>
           </configuration>
-          <dependencies>
-            <dependency>
-              <groupId>org.codehaus.plexus</groupId>
-              <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <version>2.15.0</version>
-            </dependency>
-            <dependency>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -548,31 +524,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>build-environment</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requireUpperBoundDeps/>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.0.0</version>
@@ -582,33 +533,148 @@
               <include>src/*/java/**/*.java</include>
               <include>examples/*/src/**/*.java</include>
             </includes>
+            <!-- Also removes unused imports. -->
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
             <importOrder/>
-            <removeUnusedImports/>
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
-  <!-- The two test tiers of ./mq. Without a profile, mvn verify runs both. -->
   <profiles>
+    <!-- ./mq builds the programs and packages with -Dmaven.test.skip. Maven would still download the tests' libraries
+         and plugins, so each module declares those in its profile "tests", which that property turns off. -->
+    <profile>
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Compiles with Error Prone and all of javac's warnings, and checks the versions of dependencies. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <failOnWarning>${lint.failOnWarning}</failOnWarning>
+                <!-- This compiler loads Error Prone once. As a javac plugin, it would be loaded for each compilation. -->
+                <compilerId>javac-with-errorprone</compilerId>
+                <showWarnings>true</showWarnings>
+                <!-- Error Prone runs in Maven's JVM and needs javac's internal packages, which .mvn/jvm.config opens. The
+                     InvalidBlockTag check is off, because it rejects Javadoc's @hidden. -->
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+                  <arg>-Xep:DefaultCharset:ERROR</arg>
+                  <arg>-Xep:FutureReturnValueIgnored:ERROR</arg>
+                  <arg>-Xep:GuardedBy:ERROR</arg>
+                  <arg>-Xep:NarrowingCompoundAssignment:ERROR</arg>
+                  <arg>-Xep:StringSplitter:OFF</arg>
+                  <arg>-Xep:MissingSummary:OFF</arg>
+                  <arg>-Xep:InvalidBlockTag:OFF</arg>
+                </compilerArgs>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <version>2.15.0</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </dependency>
+              </dependencies>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <!-- Maven does not compile a source again whose class is up to date, even if Error Prone never saw it. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>*classes/**/*.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>build-environment</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requireUpperBoundDeps/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The two test tiers of ./mq. Without either profile, mvn verify runs both. -->
     <profile>
       <id>fast</id>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -639,7 +705,6 @@
       <properties>
         <!-- The system tests take longer anyway, and each further JVM has to warm up. -->
         <test.forks>1</test.forks>
-        <enforcer.skip>true</enforcer.skip>
         <protobuf.skip>true</protobuf.skip>
         <codegen.skip>true</codegen.skip>
         <maven.clean.skip>true</maven.clean.skip>
@@ -686,14 +751,14 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- Each JDK adds new warnings, which must not stop a user's build. -->
+    <!-- Each JDK adds new warnings, so only those of the oldest one fail the lint profile. -->
     <profile>
       <id>no-warnings</id>
       <activation>
         <jdk>17</jdk>
       </activation>
       <properties>
-        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <lint.failOnWarning>true</lint.failOnWarning>
       </properties>
     </profile>
   </profiles>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
   <artifactId>mq-proto</artifactId>
   <name>mq-proto</name>
@@ -73,72 +73,87 @@
           <compilerId>javac</compilerId>
         </configuration>
       </plugin>
-      <!-- Sets os.detected.classifier. The protobuf plugin chooses its own executables by platform. -->
-      <plugin>
-        <groupId>kr.motd.maven</groupId>
-        <artifactId>os-maven-plugin</artifactId>
-        <version>1.7.1</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>detect</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>buf</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>build.buf</groupId>
-                  <artifactId>buf</artifactId>
-                  <version>${buf.version}</version>
-                  <type>exe</type>
-                  <classifier>${os.detected.classifier}</classifier>
-                  <destFileName>buf</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>released-contract</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <chmod file="${buf}" perm="755"/>
-                <exec executable="${buf}" dir="${project.basedir}" failonerror="true">
-                  <arg value="breaking"/>
-                  <arg value="."/>
-                  <arg value="--config"/>
-                  <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
-                  <arg value="--against"/>
-                  <arg value="${released.directory}/proto.binpb"/>
-                </exec>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <!-- Sets os.detected.classifier. The protobuf plugin chooses its own executables by platform. -->
+          <plugin>
+            <groupId>kr.motd.maven</groupId>
+            <artifactId>os-maven-plugin</artifactId>
+            <version>1.7.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>detect</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>buf</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>build.buf</groupId>
+                      <artifactId>buf</artifactId>
+                      <version>${buf.version}</version>
+                      <type>exe</type>
+                      <classifier>${os.detected.classifier}</classifier>
+                      <destFileName>buf</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>released-contract</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <chmod file="${buf}" perm="755"/>
+                    <exec executable="${buf}" dir="${project.basedir}" failonerror="true">
+                      <arg value="breaking"/>
+                      <arg value="."/>
+                      <arg value="--config"/>
+                      <arg value='{"version": "v2", "modules": [{"path": ".", "excludes": ["target"]}]}'/>
+                      <arg value="--against"/>
+                      <arg value="${released.directory}/proto.binpb"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,10 +6,16 @@
   <property name="programs" location="${stage}/programs"/>
   <property name="manual" location="${stage}/manual"/>
   <property name="completion" location="../../clients/mq-cli/src/main/resources/io/mq/cli/completion"/>
+  <property name="embedded" location="../mq-embedded/target/mq-embedded-${project.version}.jar"/>
   <property environment="env"/>
+  <property name="env.PYTHON" value="/usr/bin/python3"/>
   <available property="has.dpkg" file="dpkg-deb" filepath="${env.PATH}"/>
 
-  <target name="all" depends="archive, debian, deployables, client, client-libraries">
+  <target name="all" depends="empty">
+    <parallel>
+      <antcall target="client-libraries"/>
+      <antcall target="java-packages" inheritRefs="true"/>
+    </parallel>
     <checksum algorithm="SHA-256" format="MD5SUM" todir="${stage}/sums">
       <fileset dir="${dist}"/>
     </checksum>
@@ -19,6 +25,8 @@
     <delete dir="${stage}"/>
   </target>
 
+  <target name="java-packages" depends="archive, debian, deployables, client"/>
+
   <target name="empty">
     <delete dir="${stage}"/>
     <delete dir="${dist}"/>
@@ -26,7 +34,7 @@
   </target>
 
   <!-- The jars share the libraries in lib/, which their manifests refer to. -->
-  <target name="programs" depends="empty">
+  <target name="programs">
     <copy todir="${programs}" file="../../mq-server/target/mq-server.jar"/>
     <copy todir="${programs}" file="../../clients/mq-cli/target/mq-cli.jar"/>
     <copy todir="${programs}" file="../../testing/mq-bench/target/mq-bench.jar"/>
@@ -55,32 +63,41 @@
     </copy>
   </target>
 
-  <target name="manual" depends="empty">
+  <target name="manual">
     <copy todir="${manual}">
       <fileset dir="../.." includes="LICENSE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs/"/>
-      <fileset dir="../.." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/connect/* examples/*/shop.* examples/*/package*.json"
+      <fileset dir="../.." includes="examples/**/README.md examples/*/pom.xml examples/*/src/ examples/*/connect/* examples/*/*shop.* examples/*/package*.json"
                excludes="**/node_modules/"/>
     </copy>
   </target>
 
   <target name="archive" depends="programs, manual">
     <property name="top" value="mq-${project.version}"/>
-    <tar destfile="${dist}/${top}.tar.gz" compression="gzip" longfile="posix">
+    <tar destfile="${stage}/${top}.tar" longfile="posix">
       <tarfileset prefix="${top}/bin" file="src/archive/mq" filemode="755"/>
       <tarfileset prefix="${top}" dir="${programs}"/>
+      <tarfileset fullpath="${top}/mq-embedded.jar" file="${embedded}"/>
       <tarfileset prefix="${top}" dir="${manual}"/>
       <tarfileset prefix="${top}/server-config" dir="../../server-config" includes="jvm.options mq.properties mq.service"/>
     </tar>
+    <!-- Compressing the jars again would take long and save only 8%. Neither Ant nor gzip has a level 0. -->
+    <exec executable="${env.PYTHON}" failonerror="true">
+      <arg value="-c"/>
+      <arg value="import gzip, shutil, sys; out = gzip.open(sys.argv[2], 'wb', 0); shutil.copyfileobj(open(sys.argv[1], 'rb'), out); out.close()"/>
+      <arg file="${stage}/${top}.tar"/>
+      <arg file="${dist}/${top}.tar.gz"/>
+    </exec>
   </target>
 
-  <target name="deployables" depends="empty">
+  <target name="deployables">
     <copy tofile="${dist}/mq-${project.version}.ear" file="../../mq-ear/target/mq.ear"/>
     <copy tofile="${dist}/mq-${project.version}.war" file="../../packaging/mq-war/target/mq.war"/>
     <copy tofile="${dist}/mq-ra-${project.version}.rar" file="../../clients/mq-ra/target/mq-ra.rar"/>
     <copy tofile="${dist}/mq-jms-${project.version}-all.jar" file="../../clients/mq-jms/target/mq-jms-all.jar"/>
+    <copy todir="${dist}" file="${embedded}"/>
   </target>
 
-  <target name="client-libraries" depends="empty">
+  <target name="client-libraries">
     <exec executable="sh" failonerror="true">
       <arg file="../client-libraries/build"/>
       <arg file="${dist}"/>
@@ -140,7 +157,8 @@
       <copy tofile="${base}.jar" file="../../@{module}/target/@{id}-${project.version}.jar"/>
       <jar destfile="${base}-sources.jar" basedir="../../@{module}/@{sources}"/>
       <sequential if:true="@{javadoc}">
-        <javadoc sourcepath="../../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.runtime.classpath"
+        <javadoc sourcepath="../../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.compile.classpath"
+                 packagenames="io.mq.*" excludepackagenames="io.mq.embedded.internal.*"
                  windowtitle="@{id} ${project.version}" encoding="UTF-8" locale="en" failonerror="true">
           <arg line="-quiet -notimestamp -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
         </javadoc>
@@ -149,17 +167,18 @@
     </sequential>
   </macrodef>
 
-  <target name="client" depends="empty">
+  <target name="client">
     <copy tofile="${repository}/io/mq/mq/${project.version}/mq-${project.version}.pom" file="../../pom.xml"/>
     <artifact id="mq-client"/>
     <artifact id="mq-client-grpc" sources="src/main/resources" javadoc="false"/>
     <artifact id="mq-jms"/>
+    <artifact id="mq-embedded" module="packaging/mq-embedded"/>
     <artifact id="mq-batch" module="broker/mq-batch"/>
     <artifact id="mq-proto" module="proto" sources="target/generated-sources/protobuf" javadoc="false"/>
     <checksum algorithm="SHA-1" fileext=".sha1">
       <fileset dir="${repository}"/>
     </checksum>
     <copy todir="${repository}" file="../../LICENSE"/>
-    <zip destfile="${dist}/mq-client-${project.version}-repository.zip" basedir="${stage}/client"/>
+    <zip destfile="${dist}/mq-client-${project.version}-repository.zip" basedir="${stage}/client" level="0"/>
   </target>
 </project>
