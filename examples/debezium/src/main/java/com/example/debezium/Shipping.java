@@ -9,21 +9,24 @@ import java.util.List;
 
 /** Works through the rows that Debezium captures from the table {@code orders}. */
 public final class Shipping {
-    private static final String TOPIC = "shop.public.orders";
+    static final String TOPIC = "shop.public.orders";
 
     private Shipping() {}
 
     public static void main(String[] arguments) {
         String broker = System.getenv().getOrDefault("SHOP_BROKER", "localhost:50051");
-        try (MqClient client = MqClient.forAddresses(List.of(broker.split(","))).build()) {
-            client.admin().createTopic(TOPIC, 4).join();
-            // The key is the row's primary key, so the changes of one row stay in order.
-            WorkerConfig config =
-                    WorkerConfig.group("shipping", TOPIC).concurrency(4).build();
-            try (QueueWorker worker = client.worker(config, Shipping::ship)) {
-                worker.ended().join();
-            }
+        try (MqClient client = MqClient.forAddresses(List.of(broker.split(","))).build();
+                QueueWorker worker = start(client)) {
+            worker.ended().join();
         }
+    }
+
+    static QueueWorker start(MqClient client) {
+        client.admin().createTopic(TOPIC, 4).join();
+        // The key is the row's primary key, so the changes of one row stay in order.
+        WorkerConfig config =
+                WorkerConfig.group("shipping", TOPIC).concurrency(4).build();
+        return client.worker(config, Shipping::ship);
     }
 
     /** Returning acknowledges the change, and any other exception retries it. A change can arrive twice. */

@@ -23,13 +23,13 @@ public class OrderQueue {
 
     @Inject
     @ConfigProperty(name = "shop.broker", defaultValue = "localhost:50051")
-    private List<String> addresses;
+    List<String> addresses;
 
     @Resource
-    private ManagedExecutorService executor;
+    ManagedExecutorService executor;
 
     @Inject
-    private Shipping shipping;
+    Shipping shipping;
 
     private MqClient client;
     private Producer producer;

@@ -27,10 +27,10 @@ public class BillingBean implements MessageListener {
     static final String ORDERS = "java:app/jms/orders";
 
     @PersistenceContext
-    private EntityManager database;
+    EntityManager database;
 
     @Resource
-    private MessageDrivenContext context;
+    MessageDrivenContext context;
 
     @Override
     public void onMessage(Message message) {
