@@ -75,31 +75,6 @@
 
   <build>
     <plugins>
-      <!-- Compiles the examples with the tests, so that Error Prone checks them although their own poms do not use it. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.basedir}/../../examples/debezium/src/main/java</root>
-                <root>${project.basedir}/../../examples/java/src/main/java</root>
-                <root>${project.basedir}/../../examples/spring-boot/src/main/java</root>
-                <root>${project.basedir}/../../examples/jakarta-ee/src/main/java</root>
-                <root>${project.basedir}/../../examples/spring-jms/src/main/java</root>
-                <root>${project.basedir}/../../examples/message-driven-bean/src/main/java</root>
-                <root>${project.basedir}/../../examples/java/src/test/java</root>
-                <root>${project.basedir}/../../examples/spring-boot/src/test/java</root>
-                <root>${project.basedir}/../../examples/spring-jms/src/test/java</root>
-                <root>${project.basedir}/src/isolation/java</root>
-              </compileSourceRoots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -190,7 +165,49 @@
           <artifactId>awaitility</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- The examples compile against these libraries. -->
+      </dependencies>
+      <build>
+        <plugins>
+          <!-- The tests of the examples run in their own projects, which ExamplesIT builds. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>io/mq/**/*Test.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <forkCount>2</forkCount>
+              <systemPropertyVariables>
+                <dist.version>${project.version}</dist.version>
+                <dist.maven>${maven.home}/bin/mvn</dist.maven>
+                <dist.downloads>${settings.localRepository}</dist.downloads>
+              </systemPropertyVariables>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Compiles the standalone projects with the tests, so that Error Prone checks them although their own poms do not use it. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <flink.version>2.2.1</flink.version>
+      </properties>
+      <dependencies>
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-test</artifactId>
@@ -232,36 +249,121 @@
           <version>3.1</version>
           <scope>test</scope>
         </dependency>
+        <!-- Compiling needs only these jars, and not their dependencies. -->
+        <dependency>
+          <groupId>org.mockito</groupId>
+          <artifactId>mockito-core</artifactId>
+          <version>5.20.0</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.kafka</groupId>
+          <artifactId>spring-kafka</artifactId>
+          <version>4.2.0</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.flink</groupId>
+          <artifactId>flink-core</artifactId>
+          <version>${flink.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.flink</groupId>
+          <artifactId>flink-core-api</artifactId>
+          <version>${flink.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.flink</groupId>
+          <artifactId>flink-runtime</artifactId>
+          <version>${flink.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.flink</groupId>
+          <artifactId>flink-connector-base</artifactId>
+          <version>${flink.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.flink</groupId>
+          <artifactId>flink-connector-kafka</artifactId>
+          <version>5.0.0-2.2</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>
-          <!-- The tests of the examples run in their own projects, which ExamplesIT builds. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>io/mq/**/*Test.java</include>
-              </includes>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <forkCount>2</forkCount>
-              <systemPropertyVariables>
-                <dist.version>${project.version}</dist.version>
-                <dist.maven>${maven.home}/bin/mvn</dist.maven>
-                <dist.downloads>${settings.localRepository}</dist.downloads>
-              </systemPropertyVariables>
-            </configuration>
+            <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.build.testSourceDirectory}</root>
+                    <root>${project.basedir}/../../examples/debezium/src/main/java</root>
+                    <root>${project.basedir}/../../examples/debezium/src/test/java</root>
+                    <root>${project.basedir}/../../examples/jakarta-ee/src/main/java</root>
+                    <root>${project.basedir}/../../examples/jakarta-ee/src/test/java</root>
+                    <root>${project.basedir}/../../examples/java/src/main/java</root>
+                    <root>${project.basedir}/../../examples/java/src/test/java</root>
+                    <root>${project.basedir}/../../examples/message-driven-bean/src/main/java</root>
+                    <root>${project.basedir}/../../examples/message-driven-bean/src/test/java</root>
+                    <root>${project.basedir}/../../examples/spring-boot/src/main/java</root>
+                    <root>${project.basedir}/../../examples/spring-boot/src/test/java</root>
+                    <root>${project.basedir}/../../examples/spring-jms/src/main/java</root>
+                    <root>${project.basedir}/../../examples/spring-jms/src/test/java</root>
+                    <root>${project.basedir}/../../testing/kafka-applications/client3/src/main/java</root>
+                    <root>${project.basedir}/../../testing/kafka-applications/flink/src/main/java</root>
+                    <root>${project.basedir}/../../testing/kafka-applications/spring/src/main/java</root>
+                    <root>${project.basedir}/src/isolation/java</root>
+                  </compileSourceRoots>
+                </configuration>
               </execution>
             </executions>
           </plugin>

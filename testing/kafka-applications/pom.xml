@@ -5,7 +5,7 @@
   <artifactId>kafka-applications</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>Kafka applications that know nothing of mq. They are not part of mq's build; see the script run.</description>
+  <description>Kafka applications that know nothing of mq. The script run builds them; mq's build only lints them, in mq-dist.</description>
 
   <modules>
     <module>client3</module>
