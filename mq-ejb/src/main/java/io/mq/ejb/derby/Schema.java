@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Locale;
 
 /**
  * Applies schema migrations, which are numbered SQL scripts. A released script is never changed; a new mq version adds
@@ -113,7 +114,8 @@ final class Schema {
     }
 
     private static String script(int version) throws IOException {
-        try (InputStream in = Schema.class.getResourceAsStream("schema-%03d.sql".formatted(version))) {
+        try (InputStream in =
+                Schema.class.getResourceAsStream(String.format(Locale.ROOT, "schema-%03d.sql", version))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

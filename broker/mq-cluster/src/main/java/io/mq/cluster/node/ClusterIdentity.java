@@ -117,7 +117,7 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
     }
 
     void save(DataDirectory directory) throws IOException {
-        String content = "cluster=%s%nnode-id=%s%npeer-id=%s%nstanding=%s%nshards=%d%n"
+        String content = "cluster=%s%nnode-id=%s%npeer-id=%s%nstanding=%s%nshards=%s%n"
                 .formatted(cluster, nodeId, peerId, standing.name().toLowerCase(Locale.ROOT), shards);
         directory.disk().replace(directory.root().resolve(FILE), content.getBytes(StandardCharsets.UTF_8));
     }

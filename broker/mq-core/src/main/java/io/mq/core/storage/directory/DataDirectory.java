@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -181,7 +182,7 @@ public final class DataDirectory implements Closeable {
 
     /** Durably sets the node id of a directory that the caller has locked. */
     public static void writeNodeId(Disk disk, Path root, String nodeId, Instant now) throws IOException {
-        String content = "format=%d%nnode-id=%s%ncreated=%s%n".formatted(FORMAT, nodeId, now);
+        String content = String.format(Locale.ROOT, "format=%d%nnode-id=%s%ncreated=%s%n", FORMAT, nodeId, now);
         disk.replace(root.resolve(NODE_PROPERTIES), content.getBytes(StandardCharsets.UTF_8));
     }
 
