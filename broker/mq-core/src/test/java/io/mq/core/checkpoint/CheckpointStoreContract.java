@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
-import io.mq.core.command.group.StoredGroupSettings;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.state.SampleRows;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupOffset;
-import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.producer.ProducerSequences;
 import io.mq.core.state.producer.ProducerSequences.StoredBatch;
 import io.mq.core.state.producer.ProducerState;
@@ -24,8 +20,6 @@ import io.mq.core.state.queue.PageKey;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.TableDelta;
-import io.mq.core.state.topic.Catalog;
-import io.mq.core.state.topic.Placements;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -184,6 +178,17 @@ public abstract class CheckpointStoreContract {
     }
 
     @Test
+    void saveLeavesAnEarlierImageUnchanged() throws IOException {
+        Deltas first = Deltas.at(1, 2).with(topic(1, "a"));
+        store.replace(first.image());
+        StateImage loaded = store.load();
+
+        store.save(Deltas.at(2, 3).with(topic(2, "b")).delta());
+
+        assertThat(loaded).isEqualTo(first.image());
+    }
+
+    @Test
     void emptyDeltaAdvancesTheAppliedIndex() throws IOException {
         Topic a = topic(1, "a");
         store.save(Deltas.at(1, 2).with(a).delta());
@@ -257,30 +262,7 @@ public abstract class CheckpointStoreContract {
 
     @Test
     void placementsGroupsAndPagesAreKept() throws IOException {
-        StateImage image = StateImage.EMPTY
-                .with(
-                        Placements.BY_TOPIC,
-                        Map.of(
-                                1,
-                                new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
-                .with(
-                        GroupRecords.GROUPS,
-                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))))
-                .with(
-                        GroupRecords.SETTINGS,
-                        Map.of(
-                                "g",
-                                new StoredGroupSettings(
-                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
-                                "tagged",
-                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
-                .with(
-                        Catalog.LIFETIMES,
-                        Map.of(
-                                1,
-                                TopicConfig.DEFAULTS
-                                        .with(TopicSetting.TTL, Duration.ZERO)
-                                        .with(TopicSetting.KEEP_UNSETTLED, true)))
+        StateImage image = SampleRows.withQueueSettings(SampleRows.withPlacementAndGroup(StateImage.EMPTY))
                 .with(Backlogs.PAGES, Map.of(new PageKey("g", new PartitionId(1, 2), -1), ByteBuffer.allocate(200_000)))
                 .with(
                         DelayIndexes.PAGES,

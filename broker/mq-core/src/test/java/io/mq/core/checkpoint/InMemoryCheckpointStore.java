@@ -2,7 +2,9 @@ package io.mq.core.checkpoint;
 
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import java.io.IOException;
+import java.util.function.BiConsumer;
 
 /** A {@link HeapCheckpointStore} whose saves can fail. */
 public final class InMemoryCheckpointStore implements CheckpointStore {
@@ -27,6 +29,11 @@ public final class InMemoryCheckpointStore implements CheckpointStore {
     @Override
     public StateImage load() {
         return store.load();
+    }
+
+    @Override
+    public <K, V> void scan(StateTable<K, V> table, BiConsumer<K, V> visitor) {
+        store.scan(table, visitor);
     }
 
     @Override

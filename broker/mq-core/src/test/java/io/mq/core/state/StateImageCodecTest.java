@@ -5,19 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.LogPosition;
-import io.mq.core.command.group.StoredGroupSettings;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
-import io.mq.core.message.TopicSetting;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
-import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerSequences;
@@ -26,7 +21,6 @@ import io.mq.core.state.producer.ProducerState;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
-import io.mq.core.state.topic.Placements;
 import io.mq.core.storage.LogState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -174,32 +168,11 @@ class StateImageCodecTest {
                 encrypted.with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
         assertThat(encoded(assigned)[3]).isEqualTo((byte) 5);
         assertThat(decoded(encoded(assigned))).isEqualTo(assigned);
-        StateImage placed = assigned.with(
-                        Placements.BY_TOPIC,
-                        Map.of(
-                                1,
-                                new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
-                .with(
-                        GroupRecords.GROUPS,
-                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
+        StateImage placed = SampleRows.withPlacementAndGroup(assigned);
         assertThat(encoded(placed)[3]).isEqualTo((byte) 6);
         assertThat(decoded(encoded(placed))).isEqualTo(placed);
 
-        StateImage queued = placed.with(
-                        GroupRecords.SETTINGS,
-                        Map.of(
-                                "g",
-                                new StoredGroupSettings(
-                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
-                                "tagged",
-                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
-                .with(
-                        Catalog.LIFETIMES,
-                        Map.of(
-                                1,
-                                TopicConfig.DEFAULTS
-                                        .with(TopicSetting.TTL, Duration.ZERO)
-                                        .with(TopicSetting.KEEP_UNSETTLED, true)));
+        StateImage queued = SampleRows.withQueueSettings(placed);
         assertThat(encoded(queued)[3]).isEqualTo((byte) 7);
         assertThat(decoded(encoded(queued))).isEqualTo(queued);
     }

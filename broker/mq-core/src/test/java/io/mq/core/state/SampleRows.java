@@ -1,0 +1,50 @@
+package io.mq.core.state;
+
+import io.mq.core.command.group.StoredGroupSettings;
+import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.table.StateImage;
+import io.mq.core.state.topic.Catalog;
+import io.mq.core.state.topic.Placements;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/** Adds sample rows to an image, for the tests of each form in which state is stored. */
+public final class SampleRows {
+
+    private SampleRows() {}
+
+    public static StateImage withPlacementAndGroup(StateImage image) {
+        return image.with(
+                        Placements.BY_TOPIC,
+                        Map.of(
+                                1,
+                                new Topic(1, "wide", 10_000, TopicConfig.DEFAULTS, 4096, Instant.EPOCH, 6).placement()))
+                .with(
+                        GroupRecords.GROUPS,
+                        Map.of("g", new GroupRecord("g", GroupRecord.Kind.LOG, Instant.ofEpochMilli(7))));
+    }
+
+    public static StateImage withQueueSettings(StateImage image) {
+        return image.with(
+                        GroupRecords.SETTINGS,
+                        Map.of(
+                                "g",
+                                new StoredGroupSettings(
+                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
+                                "tagged",
+                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
+                .with(
+                        Catalog.LIFETIMES,
+                        Map.of(
+                                1,
+                                TopicConfig.DEFAULTS
+                                        .with(TopicSetting.TTL, Duration.ZERO)
+                                        .with(TopicSetting.KEEP_UNSETTLED, true)));
+    }
+}
