@@ -3,6 +3,7 @@ package io.mq.jms;
 import io.mq.jms.internal.client.Option;
 import io.mq.jms.internal.client.Options;
 import java.io.Serializable;
+import java.time.Clock;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.naming.Reference;
@@ -230,6 +231,19 @@ public abstract class ConnectionOptions implements Referenceable, Serializable {
     /** Sets how long sockets and threads are kept for reuse after the last connection closes. Default: 10,000. */
     public void setIdleTimeoutMillis(int idleTimeoutMillis) {
         set(Option.IDLE_TIMEOUT_MILLIS, String.valueOf(idleTimeoutMillis));
+    }
+
+    public Clock getClock() {
+        return options.clock();
+    }
+
+    /**
+     * Sets the clock for the timestamps, delivery times and expiration of messages. A test that advances an embedded
+     * broker passes that broker's clock. A JNDI reference omits the clock, and serialization needs a serializable one.
+     * Default: the system clock.
+     */
+    public synchronized void setClock(Clock clock) {
+        options = new Options(options.addresses(), options.values(), clock);
     }
 
     @Override

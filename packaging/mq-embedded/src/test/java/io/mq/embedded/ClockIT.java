@@ -140,6 +140,28 @@ class ClockIT {
     }
 
     @Test
+    void jmsDelayAndTimeToLiveCountFromTheAdvancedClock() {
+        MqConnectionFactory factory = new MqConnectionFactory();
+        factory.setClock(broker.clock());
+        factory.setUrl(broker.grpcAddress() + "?idleTimeoutMillis=0");
+        try (JMSContext context = factory.createContext()) {
+            Queue queue = context.createQueue("reminders");
+            JMSConsumer consumer = context.createConsumer(queue);
+            broker.advance(Duration.ofDays(1));
+
+            context.createProducer().setDeliveryDelay(HOUR.toMillis()).send(queue, "delayed");
+            context.createProducer()
+                    .setTimeToLive(HOUR.toMillis())
+                    .send(queue, "in time")
+                    .send(queue, "too late");
+            assertThat(consumer.receiveBody(String.class, WAIT.toMillis())).isEqualTo("in time");
+
+            broker.advance(HOUR);
+            assertThat(consumer.receiveBody(String.class, WAIT.toMillis())).isEqualTo("delayed");
+        }
+    }
+
+    @Test
     void kafkaMemberAndIdempotentProducerContinue() throws Exception {
         Map<String, Object> config = Map.of(
                 "bootstrap.servers", broker.kafkaAddress(), "group.id", "readers", "auto.offset.reset", "earliest");

@@ -4,29 +4,33 @@ import io.mq.client.MqClient;
 import java.io.Serializable;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The configuration of a connection. Immutable.
  *
  * @param values the options that are set
+ * @param clock null for the system clock, as in a factory that was serialized without one
  */
-public record Options(List<String> addresses, Map<Option, String> values) implements Serializable {
-    public static final Options DEFAULTS = new Options(List.of("localhost:50051"), Map.of());
+public record Options(List<String> addresses, Map<Option, String> values, Clock clock) implements Serializable {
+    public static final Options DEFAULTS = new Options(List.of("localhost:50051"), Map.of(), null);
 
     public Options {
         addresses = List.copyOf(addresses);
         values = Map.copyOf(values);
+        clock = Objects.requireNonNullElse(clock, Clock.systemUTC());
     }
 
     /** Returns a copy with the URL's addresses and options. Errors do not quote the URL, which may hold a password. */
     public Options withUrl(String url) {
         if (url == null) {
-            return new Options(DEFAULTS.addresses, values);
+            return new Options(DEFAULTS.addresses, values, clock);
         }
         String[] parts = url.split("\\?", 2);
         if (parts[0].matches(".*[/(@;&=].*")) {
@@ -36,7 +40,7 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
         List<String> servers =
                 Arrays.stream(parts[0].split(",", -1)).map(String::strip).toList();
         MqClient.Builder unusedAfterValidation = MqClient.forAddresses(servers);
-        Options result = new Options(servers, values);
+        Options result = new Options(servers, values, clock);
         if (parts.length == 1 || parts[1].isEmpty()) {
             return result;
         }
@@ -70,7 +74,7 @@ public record Options(List<String> addresses, Map<Option, String> values) implem
             option.check(value);
             changed.put(option, value);
         }
-        return new Options(addresses, changed);
+        return new Options(addresses, changed, clock);
     }
 
     /** Returns a copy with these credentials. Without a user, the configured credentials stay. */

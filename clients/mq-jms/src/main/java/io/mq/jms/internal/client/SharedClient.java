@@ -74,7 +74,7 @@ public final class SharedClient {
     public static SharedClient acquire(Options options) throws JMSException {
         Map<Option, String> values = new HashMap<>(options.values());
         values.keySet().removeAll(PER_CONNECTION);
-        Options key = new Options(options.addresses(), values);
+        Options key = new Options(options.addresses(), values, null);
         synchronized (OPEN) {
             SharedClient shared = findOrCreate(key);
             shared.references++;

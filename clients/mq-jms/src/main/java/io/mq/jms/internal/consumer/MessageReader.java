@@ -6,6 +6,7 @@ import io.mq.client.SettleException;
 import io.mq.jms.internal.destination.Source;
 import io.mq.jms.internal.message.MessageDecoder;
 import io.mq.jms.internal.message.MqMessage;
+import java.time.Clock;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,16 +25,18 @@ final class MessageReader {
     private final Source source;
     private final MessageDecoder decoder;
     private final Acknowledgements acknowledgements;
+    private final Clock clock;
 
     /** The messages that were returned as expired, oldest first. */
     private final Set<MessagePlace> returned = new LinkedHashSet<>();
 
     private final AtomicReference<LeasedMessage> putBack = new AtomicReference<>();
 
-    MessageReader(Source source, MessageDecoder decoder, Acknowledgements acknowledgements) {
+    MessageReader(Source source, MessageDecoder decoder, Acknowledgements acknowledgements, Clock clock) {
         this.source = source;
         this.decoder = decoder;
         this.acknowledgements = acknowledgements;
+        this.clock = clock;
     }
 
     /** Returns the next message, or null if {@code poll} gives none. */
@@ -49,7 +52,7 @@ final class MessageReader {
             }
             MqMessage message = decoder.decode(leased, source.destination());
             long expiration = message.getJMSExpiration();
-            if (expiration == 0 || expiration > System.currentTimeMillis() || !tryReturnExpired(leased)) {
+            if (expiration == 0 || expiration > clock.millis() || !tryReturnExpired(leased)) {
                 message.setAcknowledger(acknowledgements::acknowledge);
                 return new Delivery(leased, message);
             }

@@ -72,7 +72,11 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
 
     private void attach(Source next) {
         source = next;
-        reader = new MessageReader(next, session.scope.decoder(), acknowledgements);
+        reader = new MessageReader(
+                next,
+                session.scope.decoder(),
+                acknowledgements,
+                session.scope.options().clock());
     }
 
     /** Atomikos joins its branch only in the receive call, so the branch's closed consumers were unknown until now. */

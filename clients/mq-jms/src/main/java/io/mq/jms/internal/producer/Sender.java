@@ -52,7 +52,7 @@ public final class Sender {
             throw new MessageFormatException("the message is null; create one with the session");
         }
         ForeignProperties.requireSupported(message);
-        long now = System.currentTimeMillis();
+        long now = scope.options().clock().millis();
         options.stamp(message, to, now);
         Record record = MessageEncoder.toRecord(message);
         var plain = ForeignProperties.withDeduplicationId(record);
