@@ -5,6 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import * as timers from 'node:timers';
+
+// Tests that advance the broker's clock often fake Node's timers too. A fake timer would not keep Node running.
+const { setInterval, clearInterval } = timers;
 
 /** Longer than the broker's own limits, so that only a frozen process is killed. */
 const TIMEOUT_MILLIS = 120_000;

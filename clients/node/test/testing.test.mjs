@@ -14,14 +14,27 @@ read -r command
 kill -9 $$
 `;
 
-test('the files of a killed broker are deleted', async (t) => {
+function start(t) {
   const home = mkdtempSync(join(tmpdir(), 'java-'));
   t.after(() => rmSync(home, { recursive: true }));
   const java = join(home, 'bin', 'java');
   mkdirSync(join(home, 'bin'));
   writeFileSync(java, JAVA, { mode: 0o700 });
   process.env.JAVA_HOME = home;
-  const broker = await EmbeddedBroker.start({ jar: java });
+  return EmbeddedBroker.start({ jar: java });
+}
+
+test('fake timers do not affect the wait for the broker', async (t) => {
+  const fake = t.mock.method(globalThis, 'setInterval', () => undefined);
+
+  const broker = await start(t);
+  await broker.close();
+
+  assert.equal(fake.mock.callCount(), 0);
+});
+
+test('the files of a killed broker are deleted', async (t) => {
+  const broker = await start(t);
   assert.ok(existsSync(broker.address));
 
   await assert.rejects(broker.restart(), /ended/);
