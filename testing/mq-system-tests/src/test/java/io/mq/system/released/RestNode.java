@@ -10,6 +10,7 @@ import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
+import io.mq.core.config.ProcessSource;
 import io.mq.core.config.Settings;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
@@ -23,14 +24,12 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.web.WebFixture;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import org.awaitility.Awaitility;
 
 /**
@@ -108,23 +107,16 @@ public final class RestNode implements Closeable {
         return Broker.open(config, platform, DerbyCheckpointStore.withoutLog(), member);
     }
 
-    static Configuration configuration(ServerOptions options) throws IOException {
-        Properties all = new Properties();
-        String file = options.settings().get(NodeSettings.CONFIG.key());
-        if (file != null) {
-            try (Reader in = Files.newBufferedReader(Path.of(file))) {
-                all.load(in);
-            }
-        }
-        options.settings().forEach(all::setProperty);
+    static Configuration configuration(ServerOptions options) {
+        Map<String, String> all = new HashMap<>(options.settings());
         Settings.all().forEach(setting -> {
             int index = options.arguments().indexOf(setting.option());
             if (index >= 0) {
-                all.setProperty(setting.key(), options.arguments().get(index + 1));
+                all.put(setting.key(), options.arguments().get(index + 1));
             }
         });
-        all.setProperty(NodeSettings.DATA_DIR.key(), options.dataDirectory().toString());
-        return Configuration.read(all.stringPropertyNames(), key -> Optional.ofNullable(all.getProperty(key)));
+        all.put(NodeSettings.DATA_DIR.key(), options.dataDirectory().toString());
+        return ProcessSource.readIsolated(all, Map.of());
     }
 
     public Addresses addresses() {
