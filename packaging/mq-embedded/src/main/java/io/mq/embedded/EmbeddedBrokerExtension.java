@@ -1,5 +1,6 @@
 package io.mq.embedded;
 
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 
 /**
  * Starts and closes an {@link EmbeddedBroker} for JUnit Jupiter, and supplies it to parameters of that type.
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>In an instance field with {@code @RegisterExtension}, each test gets a new broker. In a static field, or with
  * {@code @ExtendWith} on a class, the tests of the class share one.
  */
-public final class EmbeddedBrokerExtension implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
+public final class EmbeddedBrokerExtension
+        implements BeforeAllCallback, BeforeEachCallback, TestInstancePreDestroyCallback, ParameterResolver {
 
     private static final Namespace NAMESPACE = Namespace.create(EmbeddedBrokerExtension.class);
 
@@ -72,14 +75,24 @@ public final class EmbeddedBrokerExtension implements BeforeAllCallback, BeforeE
         startIn(context);
     }
 
-    private synchronized void startIn(ExtensionContext context) {
+    /** JUnit runs the field initializers of a disabled test, which may start the broker, but not {@link #beforeEach}. */
+    @Override
+    public void preDestroyTestInstance(ExtensionContext context) {
+        closeWith(context);
+    }
+
+    private void startIn(ExtensionContext context) {
+        closeWith(context);
+        broker();
+    }
+
+    private synchronized void closeWith(ExtensionContext context) {
         // A store inherits the values of enclosing contexts, so the outermost context owns the broker.
         Store store = context.getStore(NAMESPACE);
         if (store.get(this) == null) {
             store.put(this, new Lifetime());
             users++;
         }
-        broker();
     }
 
     @Override
@@ -89,6 +102,10 @@ public final class EmbeddedBrokerExtension implements BeforeAllCallback, BeforeE
 
     @Override
     public EmbeddedBroker resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        // With this lifecycle, the constructor runs before beforeAll, and no callback follows if it fails.
+        if (context.getTestInstanceLifecycle().orElse(null) == Lifecycle.PER_CLASS) {
+            closeWith(context);
+        }
         return broker();
     }
 }

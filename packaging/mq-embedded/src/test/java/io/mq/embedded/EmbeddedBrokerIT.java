@@ -1,6 +1,7 @@
 package io.mq.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.mq.client.Message;
@@ -14,6 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,12 +78,69 @@ class EmbeddedBrokerIT {
             assertThatIllegalStateException()
                     .isThrownBy(() -> broker.advance(Duration.ofDays(1)))
                     .withMessageContaining("could delete");
-            assertThatIllegalStateException().isThrownBy(builder::start).withMessageContaining(directory.toString());
+            assertThatIllegalStateException()
+                    .isThrownBy(builder::start)
+                    .withMessageContainingAll(directory.toString(), "another mq.data-dir");
         }
         try (EmbeddedBroker broker = builder.start()) {
             assertThat(publish(broker, 1)).isOne();
             assertThat(broker.metrics()).contains("mq_publish_seconds_count 1\n");
         }
+    }
+
+    @Test
+    void commandInAnErrorKeepsItsOptions() throws IOException {
+        Files.writeString(directory.resolve("node.properties"), "damaged");
+
+        assertThatIllegalStateException()
+                .isThrownBy(EmbeddedBroker.builder().dataDirectory(directory)::start)
+                .withMessageContaining("'mq recover --data-dir DIR --dry-run'");
+    }
+
+    @Test
+    void dataSurvivesInALocaleWithOtherDigits() {
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
+        try (EmbeddedBroker broker =
+                EmbeddedBroker.builder().dataDirectory(directory).start()) {
+            publish(broker, 1);
+            broker.restart();
+            assertThat(publish(broker, 1)).isOne();
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+    }
+
+    @Test
+    void modulesOfTheApplicationsLoaderAreHidden() throws ClassNotFoundException {
+        // The application's loader defines the compiler's module, as it does those on the module path.
+        Class<?> modular = Class.forName("com.sun.source.tree.Tree");
+        ClassLoader loader = BrokerClassLoader.newNode().getClass().getClassLoader();
+
+        assertThatExceptionOfType(ClassNotFoundException.class).isThrownBy(() -> loader.loadClass(modular.getName()));
+    }
+
+    @Test
+    void threadThatOutlivesABrokerIsAwaitedOnlyOnce() throws InterruptedException {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Thread survivor = BrokerClassLoader.call("use", () -> new Thread(end::join, "log-writer"));
+        List<LogRecord> warnings = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("io.mq.core.error.Deadlines");
+        log.setFilter(record -> !warnings.add(record));
+        survivor.start();
+        try {
+            EmbeddedBroker.start().close();
+            EmbeddedBroker.start().close();
+        } finally {
+            log.setFilter(null);
+            end.complete(null);
+            survivor.join();
+        }
+
+        assertThat(warnings)
+                .map(new SimpleFormatter()::formatMessage)
+                .filteredOn(text -> text.contains("thread log-writer"))
+                .hasSize(1);
     }
 
     @Test
@@ -113,7 +177,9 @@ class EmbeddedBrokerIT {
             EmbeddedBroker.Builder builder =
                     EmbeddedBroker.builder().setting("mq.kafka.addr", "127.0.0.1:" + taken.getLocalPort());
 
-            assertThatIllegalStateException().isThrownBy(builder::start).withMessageContaining("cannot listen");
+            assertThatIllegalStateException()
+                    .isThrownBy(builder::start)
+                    .withMessageContainingAll("cannot listen", "another mq.kafka.addr");
 
             assertThat(hasBrokerThread()).isFalse();
         }

@@ -8,11 +8,16 @@ import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.r
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 class ExtensionIT {
@@ -23,6 +28,46 @@ class ExtensionIT {
         assertThat(SEEN).allSatisfy(broker -> assertThatIllegalStateException().isThrownBy(broker::metrics));
     }
 
+    private static void run(Class<?> tests) {
+        LauncherFactory.create().execute(request().selectors(selectClass(tests)).build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {SkippedMethod.class, FailingConstructor.class})
+    void brokerOfATestThatNeverRunsIsClosed(Class<?> tests) {
+        int before = SEEN.size();
+
+        run(tests);
+
+        assertThat(SEEN).hasSize(before + 1);
+        allBrokersAreClosed();
+    }
+
+    static class SkippedMethod {
+        @RegisterExtension
+        final EmbeddedBrokerExtension mq = new EmbeddedBrokerExtension();
+
+        SkippedMethod() {
+            SEEN.add(mq.broker());
+        }
+
+        @Test
+        @Disabled("a fixture of brokerOfATestThatNeverRunsIsClosed")
+        void neverRuns() {}
+    }
+
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @ExtendWith(EmbeddedBrokerExtension.class)
+    static class FailingConstructor {
+        FailingConstructor(EmbeddedBroker broker) {
+            SEEN.add(broker);
+            Assumptions.abort();
+        }
+
+        @Test
+        void neverRuns() {}
+    }
+
     /** A second JUnit run overlaps with this test, as a concurrent class with an inherited static field would. */
     @Nested
     class OverlappingClasses {
@@ -31,8 +76,7 @@ class ExtensionIT {
 
         @Test
         void brokerOutlivesTheClassThatEndsFirst(EmbeddedBroker broker) {
-            LauncherFactory.create()
-                    .execute(request().selectors(selectClass(OtherClass.class)).build());
+            run(OtherClass.class);
 
             assertThat(SEEN).contains(broker);
             assertThat(broker.metrics()).contains("mq_");

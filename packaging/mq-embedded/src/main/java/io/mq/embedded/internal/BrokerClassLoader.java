@@ -152,7 +152,7 @@ public final class BrokerClassLoader extends ClassLoader {
             }
             try (InputStream in = openClass(name)) {
                 if (in == null) {
-                    return getParent().loadClass(name);
+                    return loadFromJdk(name);
                 }
                 byte[] bytes = in.readAllBytes();
                 return defineClass(name, bytes, 0, bytes.length);
@@ -160,6 +160,15 @@ public final class BrokerClassLoader extends ClassLoader {
                 throw new ClassNotFoundException(name, e);
             }
         }
+    }
+
+    /** The parent also finds the application's modules, where gRPC and Netty would detect their optional plugins. */
+    private Class<?> loadFromJdk(String name) throws ClassNotFoundException {
+        Class<?> found = getParent().loadClass(name);
+        if (found.getClassLoader() != null && found.getClassLoader() != getParent()) {
+            throw new ClassNotFoundException(name);
+        }
+        return found;
     }
 
     private InputStream openClass(String name) throws IOException {

@@ -11,6 +11,7 @@ import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SnapshotSettings;
 import io.mq.core.config.StoreSettings;
+import io.mq.core.error.StartupException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.queue.Queues;
 import io.mq.core.session.auth.ExternalUsers;
@@ -90,18 +91,19 @@ public final class EmbeddedNode implements Node {
     private void open() {
         CompletableFuture<Void> libraries =
                 SharedLibraries.preload(kafkaAddress().isPresent());
-        Configuration configuration;
-        NodeTls tls;
         try {
-            configuration = EmbeddedSettings.read(settings, temporaryDirectory != null);
-            tls = NodeTls.from(configuration, Optional.empty());
+            Configuration configuration = EmbeddedSettings.read(settings, temporaryDirectory != null);
+            NodeTls tls = NodeTls.from(configuration, Optional.empty());
             BrokerConfig config = BrokerConfig.from(configuration);
             services = BrokerServices.start(
                     configuration, tls, ExternalUsers.NONE, metrics -> openBroker(config, metrics));
+            libraries.join();
+            listen(configuration, tls);
+        } catch (StartupException e) {
+            throw new StartupException(e.failure(), EmbeddedSettings.withKeysForOptions(e.getMessage()), e);
         } finally {
             libraries.join();
         }
-        listen(configuration, tls);
     }
 
     private void listen(Configuration configuration, NodeTls tls) {

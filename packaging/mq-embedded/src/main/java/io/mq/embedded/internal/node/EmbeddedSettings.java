@@ -10,11 +10,13 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.Setting;
+import io.mq.core.config.Settings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.config.StoreSettings;
 import io.mq.core.objectstore.S3Config;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The defaults that differ from a server's, and the settings that an embedded broker refuses. */
 final class EmbeddedSettings {
@@ -28,6 +30,9 @@ final class EmbeddedSettings {
             KafkaSettings.HEARTBEAT_INTERVAL.key(), "500ms");
 
     private static final long JOURNAL_MARGIN_BYTES = 1 << 20;
+
+    /** Matches a quoted command as a whole, because its options must stay. */
+    private static final Pattern COMMAND_OR_OPTION = Pattern.compile("'mq [^']*'|(?<= )--[a-z-]+");
 
     private EmbeddedSettings() {}
 
@@ -47,6 +52,17 @@ final class EmbeddedSettings {
         long journalBytes = Limits.from(configuration).batchBytesMax() + JOURNAL_MARGIN_BYTES;
         defaults.put(StorageSettings.JOURNAL_FILE_BYTES.key(), Long.toString(journalBytes));
         return ProcessSource.readIsolated(given, defaults);
+    }
+
+    /** Replaces the server's options in an error, such as {@code --data-dir}, with the keys that the builder takes. */
+    static String withKeysForOptions(String message) {
+        return COMMAND_OR_OPTION
+                .matcher(message)
+                .replaceAll(match -> Settings.all().stream()
+                        .filter(setting -> setting.option().equals(match.group()))
+                        .map(setting -> setting.key())
+                        .findFirst()
+                        .orElse("$0"));
     }
 
     private static void refuseIf(boolean isSet, Setting<?> setting, String feature) {

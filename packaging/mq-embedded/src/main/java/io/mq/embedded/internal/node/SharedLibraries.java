@@ -10,6 +10,9 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -20,6 +23,12 @@ final class SharedLibraries {
 
     /** The threads have been told to stop, so they need this long only if they hang. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * Threads that have outlived a broker, and are not awaited again. For example, a thread that the application's log
+     * handler starts for one of the broker's records inherits the broker's class loader.
+     */
+    private static final Set<Thread> SURVIVORS = Collections.newSetFromMap(new WeakHashMap<>());
 
     private static int brokers;
 
@@ -54,11 +63,23 @@ final class SharedLibraries {
         deleteSnappyLibrary();
         try {
             awaitThreads();
-            // Netty's thread would idle for another second, but checks for its end when it is interrupted.
-            GlobalEventExecutor.INSTANCE.execute(() -> Thread.currentThread().interrupt());
-            GlobalEventExecutor.INSTANCE.awaitInactivity(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            stopNettyThread();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Netty's global thread would idle for another second, but checks for its end when it is interrupted. One interrupt
+     * is not enough, because it has no effect while a task is queued.
+     */
+    private static void stopNettyThread() throws InterruptedException {
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, GlobalEventExecutor.INSTANCE)
+                .join();
+        while (thread.isAlive() && System.nanoTime() - deadline < 0) {
+            thread.interrupt();
+            thread.join(1);
         }
     }
 
@@ -80,11 +101,11 @@ final class SharedLibraries {
     private static void awaitThreads() throws InterruptedException {
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (belongsToBroker(thread)) {
+            if (belongsToBroker(thread) && !SURVIVORS.contains(thread)) {
                 TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
                 if (thread.isAlive()) {
                     Deadlines.logMissed("stopping the thread " + thread.getName(), STOP_TIMEOUT);
-                    return;
+                    SURVIVORS.add(thread);
                 }
             }
         }
