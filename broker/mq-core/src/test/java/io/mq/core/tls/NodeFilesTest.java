@@ -38,7 +38,7 @@ class NodeFilesTest {
     @BeforeAll
     static void create() throws Exception {
         authority = TestAuthority.create(directory.resolve("one"));
-        other = TestAuthority.create(directory.resolve("other"), "san=dns:*.mq.example");
+        other = TestAuthority.createWithKeytool(directory.resolve("other"), "san=dns:*.mq.example");
     }
 
     private static void assertRefused(Map<String, String> settings, String... parts) {
@@ -105,7 +105,7 @@ class NodeFilesTest {
         Path text = Files.writeString(directory.resolve("text"), "certificate");
         assertRefused(with(KEYSTORE, text), KEYSTORE + "=" + text, "is neither a PEM nor a PKCS12 file");
         assertRefused(with(KEYSTORE, authority.file("trusted.p12")), KEYSTORE, "holds 0 private keys");
-        assertRefused(with(KEYSTORE, authority.file("all.p12")), KEYSTORE, "holds 2 private keys");
+        assertRefused(with(KEYSTORE, other.file("all.p12")), KEYSTORE, "holds 2 private keys");
         assertRefused(with(TRUSTSTORE, authority.file("node.p12")), TRUSTSTORE, "contains no trusted certificate");
     }
 

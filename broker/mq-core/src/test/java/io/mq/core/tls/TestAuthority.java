@@ -6,7 +6,6 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.tls.LiveCertificates.Contents;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,17 +32,32 @@ public final class TestAuthority {
     }
 
     public static TestAuthority create(Path directory) throws Exception {
-        return create(directory, "san=ip:127.0.0.1,dns:localhost");
+        // openssl needs a tenth of keytool's time.
+        OpenSsl files = OpenSsl.in(directory);
+        files.authority("authority");
+        files.certificate(
+                "node",
+                "authority",
+                "ec -pkeyopt ec_paramgen_curve:P-256",
+                "subjectAltName=IP:127.0.0.1,DNS:localhost");
+        files.run(
+                "pkcs12 -export -name node -in node.pem -inkey node.key -certfile authority.pem -out node.p12 -passout pass:"
+                        + PASSWORD);
+        TestAuthority authority = new TestAuthority(directory);
+        authority.writeTruststoreAndPassword(authority.load("node.p12"));
+        return authority;
     }
 
     /** @param extension an extension of the node's certificate, in keytool syntax */
-    static TestAuthority create(Path directory, String extension) throws Exception {
+    static TestAuthority createWithKeytool(Path directory, String extension) throws Exception {
         Files.createDirectories(directory);
         TestAuthority authority = new TestAuthority(directory);
         authority.generate("authority", "-ext", "bc:c");
         authority.generate("node", "-signer", "authority", "-ext", extension);
-        authority.split();
-        Files.writeString(authority.file("password"), PASSWORD + "\n");
+        KeyStore all = authority.load("all.p12");
+        authority.writeTruststoreAndPassword(all);
+        all.deleteEntry("authority");
+        store(all, authority.file("node.p12"));
         return authority;
     }
 
@@ -85,17 +99,16 @@ public final class TestAuthority {
         assertThat(keytool.waitFor()).as(output).isZero();
     }
 
-    private void split() throws IOException, GeneralSecurityException {
-        KeyStore all = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(file("all.p12"))) {
-            all.load(in, PASSWORD.toCharArray());
-        }
+    private KeyStore load(String name) throws IOException, GeneralSecurityException {
+        return KeyStore.getInstance(file(name).toFile(), PASSWORD.toCharArray());
+    }
+
+    private void writeTruststoreAndPassword(KeyStore keys) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
-        trusted.setCertificateEntry("authority", all.getCertificate("authority"));
+        trusted.setCertificateEntry("authority", keys.getCertificateChain("node")[1]);
         store(trusted, file("trusted.p12"));
-        all.deleteEntry("authority");
-        store(all, file("node.p12"));
+        Files.writeString(file("password"), PASSWORD + "\n");
     }
 
     private static void store(KeyStore store, Path path) throws IOException, GeneralSecurityException {
