@@ -41,11 +41,11 @@ const commands = {
   async enqueue(topic, payload, options) {
     await client.enqueue(topic, payload, options);
   },
-  async publishNumbers(topic) {
+  async publishNumbers(topic, pauseMillis) {
     let number = 0;
     for (; !existsSync('proceed'); number++) {
       await client.enqueue(topic, String(number), { key: `k${number % 50}` });
-      if (number % 5 === 0) await sleep(40);
+      if (number % 5 === 0) await sleep(pauseMillis);
     }
     await client.flush();
     return number;

@@ -77,12 +77,12 @@ class Commands:
     async def enqueue(self, topic: str, payload: str, **options: Any) -> None:
         await result(self.client.enqueue(topic, payload, **options))
 
-    async def publish_numbers(self, topic: str) -> int:
+    async def publish_numbers(self, topic: str, pause_millis: int) -> int:
         number = 0
         while not PROCEED.exists():
             await self.enqueue(topic, str(number), key=f"k{number % 50}")
             if number % 5 == 0:
-                await asyncio.sleep(0.04)
+                await asyncio.sleep(pause_millis / 1000)
             number += 1
         await result(self.client.flush())
         return number

@@ -40,7 +40,7 @@ class ArchiveIT {
                 tar -xzf "$DIST/mq-$VERSION.tar.gz" -C 'my programs'
                 ln -s "../my programs/mq-$VERSION/bin/mq" bin/mq
                 echo "mq.http-addr = ${MQ_SERVER#http://}" >>"$UNPACKED/server-config/mq.properties"
-                echo -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m >>"$UNPACKED/server-config/jvm.options"
+                echo $QUICK_COMPILER >>"$UNPACKED/server-config/jvm.options"
                 """);
         node = shell.start("exec mq server --addr $GRPC");
         node.awaitReady();

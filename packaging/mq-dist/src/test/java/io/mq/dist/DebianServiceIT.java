@@ -84,7 +84,7 @@ class DebianServiceIT {
                 mq.node-id = n1
                 """.formatted(port, port + 1, port + 2),
                 StandardOpenOption.APPEND);
-        shell.run("echo -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m >>root/etc/mq/jvm.options");
+        shell.run("echo $QUICK_COMPILER >>root/etc/mq/jvm.options");
         shell.export("MQ_SERVER", "https://127.0.0.1:" + port);
     }
 

@@ -3,6 +3,7 @@ package io.mq.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.testkit.process.ServerOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class Shell {
         }
 
         private Outcome end(Duration timeout) throws IOException {
-            await().pollInterval(Duration.ofMillis(10)).atMost(timeout).until(() -> !process.isAlive());
+            assertThat(process.onExit()).succeedsWithin(timeout);
             return new Outcome(process.exitValue(), Files.readString(output), Files.readString(errors));
         }
 
@@ -69,6 +70,7 @@ final class Shell {
         export("PATH", Files.createDirectories(home.resolve("bin")) + ":" + System.getenv("PATH"));
         export("DIST", CHECKOUT.resolve("target/dist"));
         export("VERSION", VERSION);
+        export("QUICK_COMPILER", String.join(" ", ServerOptions.QUICK_COMPILER));
         // Disable the cache, so that the launcher does not build a class archive in the background.
         export("XDG_CACHE_HOME", "/dev/null");
     }

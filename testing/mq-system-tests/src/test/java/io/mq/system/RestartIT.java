@@ -28,6 +28,7 @@ import io.mq.proto.Message;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.StartPosition;
 import io.mq.proto.SubscribeRequest;
+import io.mq.system.kafka.KafkaRestartChecks;
 import io.mq.testkit.process.ServerProcess;
 import io.mq.web.RawHttp;
 import java.io.IOException;
@@ -39,7 +40,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,6 +61,7 @@ class RestartIT extends TransactionRecoveryTests {
 
     private final List<CompletableFuture<Published>> sentAroundTheKill = new ArrayList<>();
 
+    private final KafkaRestartChecks kafka = new KafkaRestartChecks();
     private MqClient client;
     private TestClient calls;
     private Producer busyProducer;
@@ -128,7 +129,7 @@ class RestartIT extends TransactionRecoveryTests {
     }
 
     @BeforeAll
-    void killAndRestart() throws IOException, XAException {
+    void killAndRestart() throws Exception {
         ServerProcess server = SharedServer.running();
         client = MqClient.forTarget(server.grpcAddress()).build();
         try (TestClient before = new TestClient(server.grpcAddress())) {
@@ -140,6 +141,7 @@ class RestartIT extends TransactionRecoveryTests {
             CompressedBatchesIT.assertRefused(client, before);
             consumeAndCommit();
             pauseWithBacklog();
+            kafka.consumeAndCommit();
             before.createTopic("busy", 1);
             busyProducer = client.producer(ProducerConfig.builder("busy")
                     .deliveryTimeout(DELIVERY_TIMEOUT)
@@ -149,6 +151,7 @@ class RestartIT extends TransactionRecoveryTests {
                 joinWithoutCommitting(before);
                 sentAroundTheKill.addAll(send(busyProducer, 0, MESSAGES));
                 server.kill();
+                kafka.sendWhileTheServerIsDown();
                 sentAroundTheKill.addAll(send(busyProducer, MESSAGES, 2 * MESSAGES));
             });
         }
@@ -175,7 +178,8 @@ class RestartIT extends TransactionRecoveryTests {
     }
 
     @AfterAll
-    void disconnect() {
+    void disconnect() throws Exception {
+        kafka.disconnect();
         consumer.close();
         idleProducer.close();
         busyProducer.close();
@@ -196,6 +200,11 @@ class RestartIT extends TransactionRecoveryTests {
         assertStoredInOrder(send(idleProducer, 100, 200), 100);
 
         assertThat(read(consumer, 100)).isEqualTo(texts(100, 200));
+    }
+
+    @Test
+    void kafkaRecordsOffsetsAndMembersOfBothProtocolsSurvive() throws Exception {
+        kafka.assertRecovered();
     }
 
     @Test

@@ -216,7 +216,8 @@ class SecureIT {
             throws Exception {
         ProgramRun made = ProgramRun.in(
                 directory,
-                "java -jar %s secure --data-dir %s --client shop".formatted(options.jar(), options.dataDirectory()));
+                "java -XX:TieredStopAtLevel=1 -jar %s secure --data-dir %s --client shop"
+                        .formatted(options.jar(), options.dataDirectory()));
         assertThat(made.status()).as(made.output()).isZero();
         File both = directory.resolve("shop.pem").toFile();
         ChannelCredentials shop = TlsChannelCredentials.newBuilder()

@@ -1,9 +1,9 @@
 package io.mq.system;
 
+import static io.mq.system.RecordingCall.soon;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.testkit.process.SecuredDirectory;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that each startup failure prints one error line, has a specific exit status, and changes nothing on disk. */
+@ExtendWith(SharedServer.class)
 class StartIT {
 
     private static final int BAD_CONFIGURATION = 2;
@@ -115,21 +117,35 @@ class StartIT {
     }
 
     @Test
-    void startFailsOnLockedDataDirectoryAndOnCorruptJournal() throws Exception {
+    void dataDirectoryOfARunningServerIsRefused() throws Exception {
+        ServerOptions shared = SharedServer.options();
+        ServerOptions second = options.launchedBy(shared.launcher())
+                .with("mq.config", shared.directory().resolve("mq.properties").toString());
+        String inUse = "is in use by another mq process";
+
+        try (TestClient client = new TestClient(SharedServer.running().grpcAddress())) {
+            client.createTopic("undisturbed", 1);
+            assertRefused(
+                    second.withArguments("--addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"),
+                    DATA_DIRECTORY_IN_USE,
+                    inUse);
+            assertRefused(second.withArguments("secure"), DATA_DIRECTORY_IN_USE, inUse);
+            publishTen(client, "undisturbed");
+        }
+    }
+
+    @Test
+    void corruptJournalIsRefused() throws Exception {
         // Prevent checkpoints. After a checkpoint, recovery would skip the journal entries that this test damages.
         options = options.with("mq.checkpoint.interval", "1h");
-        try (ServerProcess server = ServerProcess.start(options);
-                TestClient client = new TestClient(server.grpcAddress())) {
+        try (EmbeddedBroker broker = EmbeddedBrokers.like(options)
+                        .dataDirectory(directory.resolve("running"))
+                        .start();
+                TestClient client = new TestClient(broker.grpcAddress())) {
             client.createTopic("damaged", 1);
-            assertSecondServerIsRefused();
-            assertThatThrownBy(() -> SecuredDirectory.secure(options))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("is in use by another mq process");
-            for (int i = 0; i < 10; i++) {
-                assertThat(client.publish("damaged", "message " + i).getOffset())
-                        .isEqualTo(i);
-            }
-            server.kill();
+            publishTen(client, "damaged");
+            // Closing the broker writes a checkpoint. Retry, because it may rename a file during the copy.
+            soon().until(() -> ProgramRun.in(directory, "cp -R running/. data"), copy -> copy.status() == 0);
         }
         Path journal = newestJournal();
         byte[] content = Files.readAllBytes(journal);
@@ -140,11 +156,10 @@ class StartIT {
         assertRefused(options, CORRUPT_DATA, journal.getFileName() + "@");
     }
 
-    private void assertSecondServerIsRefused() throws Exception {
-        ServerProcess second = ServerProcess.launch(options);
-
-        assertThat(second.awaitExit(ClusterServers.SOON)).contains(DATA_DIRECTORY_IN_USE);
-        assertThat(second.errors()).contains("is in use by another mq process");
+    private static void publishTen(TestClient client, String topic) {
+        for (int i = 0; i < 10; i++) {
+            assertThat(client.publish(topic, "message " + i).getOffset()).isEqualTo(i);
+        }
     }
 
     private void assertRefused(ServerOptions refused, int status, String text) throws Exception {

@@ -113,7 +113,7 @@ class StopIT {
         ServerProcess server = SharedServer.launch();
         rest = new RestClient("http://127.0.0.1:" + httpAddress.getPort());
         await().atMost(TIMEOUT)
-                .pollInterval(PAUSE)
+                .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> {
                     HttpResponse<String> response = rest.get("/api/v1/health");

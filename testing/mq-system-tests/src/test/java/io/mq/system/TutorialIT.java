@@ -3,6 +3,7 @@ package io.mq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.system.cli.CliJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialIT {
 
     private static final Path PAGE = Path.of("../../docs/tutorial/first-steps.md");
-    private static final Path CLI_JAR = Path.of("../../clients/mq-cli/target/mq-cli.jar");
     private static final Pattern COMMAND = Pattern.compile("^\\$ (.*)\n((?:[^$`\n].*\n)*)", Pattern.MULTILINE);
     private static final Pattern RUNS_UNTIL_STOPPED = Pattern.compile("\\./mq consume (?!.*--(exit|count)).*");
 
@@ -40,10 +40,7 @@ class TutorialIT {
 
     @BeforeEach
     void installCommandLine() throws IOException {
-        Path script = Files.writeString(
-                home.resolve("mq"),
-                "#!/bin/sh\nexec '%s/bin/java' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar '%s' \"$@\"\n"
-                        .formatted(System.getProperty("java.home"), CLI_JAR.toAbsolutePath()));
+        Path script = Files.writeString(home.resolve("mq"), "#!/bin/sh\nexec " + CliJar.command());
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     }
 

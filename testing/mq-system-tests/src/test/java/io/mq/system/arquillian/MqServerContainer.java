@@ -1,5 +1,6 @@
 package io.mq.system.arquillian;
 
+import io.mq.system.Archives;
 import io.mq.system.containers.StockServer;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -19,7 +20,6 @@ import org.jboss.arquillian.container.spi.client.protocol.metadata.HTTPContext;
 import org.jboss.arquillian.container.spi.client.protocol.metadata.ProtocolMetaData;
 import org.jboss.arquillian.container.spi.client.protocol.metadata.Servlet;
 import org.jboss.shrinkwrap.api.Archive;
-import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.descriptor.api.Descriptor;
 
 /**
@@ -109,11 +109,11 @@ public final class MqServerContainer implements DeployableContainer<MqServerCont
 
     private ProtocolMetaData launch(Archive<?> archive) throws DeploymentException {
         Path ear = directory.resolve(archive.getName());
-        archive.as(ZipExporter.class).exportTo(ear.toFile(), true);
         options = ServerOptions.in(directory)
                 .with("mq.access.sign-in", "optional")
                 .with("io.mq.server.ear", ear.toAbsolutePath().toString());
         try {
+            Archives.write(archive, ear);
             current = ServerProcess.start(options);
         } catch (IOException e) {
             throw new DeploymentException("the server did not start", e);

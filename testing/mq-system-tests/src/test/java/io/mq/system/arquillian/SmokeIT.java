@@ -38,14 +38,16 @@ import org.jboss.arquillian.container.test.api.RunAsClient;
 import org.jboss.arquillian.junit5.ArquillianExtension;
 import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Uses the deployed EAR as its clients do, over gRPC and HTTP. This is the only system test of {@code ./mq test}. */
 @ExtendWith(ArquillianExtension.class)
-@RunAsClient
-class SmokeIT {
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SmokeIT extends InsideTheServerTests {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -54,11 +56,10 @@ class SmokeIT {
 
     @Deployment
     static EnterpriseArchive deployment() {
-        return TestEar.with().addAsLibrary(TestEar.companyUsers());
+        return TestEar.with(SmokeIT.class, InsideTheServerTests.class).addAsLibrary(TestEar.companyUsers());
     }
 
-    @BeforeEach
-    void connect() {
+    private void connect() {
         channel = NettyChannelBuilder.forTarget(MqServerContainer.server().grpcAddress())
                 .usePlaintext()
                 .build();
@@ -67,11 +68,15 @@ class SmokeIT {
 
     @AfterEach
     void disconnect() {
-        channel.shutdownNow();
+        if (channel != null) {
+            channel.shutdownNow();
+        }
     }
 
     @Test
+    @RunAsClient
     void messagePublishedOverGrpcIsReadableOverGrpcAndHttp() throws Exception {
+        connect();
         mq.createTopic(CreateTopicRequest.newBuilder().setName("outside").build());
         mq.publish(PublishRequest.newBuilder()
                 .setTopic("outside")
@@ -91,7 +96,10 @@ class SmokeIT {
     }
 
     @Test
+    @RunAsClient
+    @Order(Order.DEFAULT + 1) // Arquillian does not know the ports of the restarted server.
     void messagesCommitsAndAcksSurviveAKill() throws IOException {
+        connect();
         mq.createTopic(CreateTopicRequest.newBuilder().setName("orders").build());
         for (String payload : List.of("first", "second")) {
             mq.publish(PublishRequest.newBuilder()
@@ -156,6 +164,7 @@ class SmokeIT {
     }
 
     @Test
+    @RunAsClient
     void healthMetricsAndOpenApiEndpointsRespond() throws Exception {
         for (String path : new String[] {"/health/live", "/health/ready", "/health/started"}) {
             assertThat(get(path).statusCode()).as(path).isEqualTo(200);
@@ -166,7 +175,9 @@ class SmokeIT {
     }
 
     @Test
+    @RunAsClient
     void identityStoreGroupsBecomeUserRoles() throws Exception {
+        connect();
         // Test gRPC first. It is the harder case, because gRPC's threads have no Jakarta EE container context.
         Metadata carol = new Metadata();
         carol.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), basic("carol:right"));

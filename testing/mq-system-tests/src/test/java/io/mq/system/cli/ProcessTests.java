@@ -7,7 +7,6 @@ import io.mq.cli.TestShell;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that need a real CLI process: broken pipes, signals, a terminal and shell completion. */
 abstract class ProcessTests extends WithNode {
-
-    private static final Path JAR =
-            Path.of("../../clients/mq-cli/target/mq-cli.jar").toAbsolutePath().normalize();
-    private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
     private final List<ProcessHandle> started = new ArrayList<>();
 
@@ -34,10 +29,7 @@ abstract class ProcessTests extends WithNode {
      */
     @BeforeEach
     void install() throws IOException {
-        Files.writeString(file("mq"), """
-                #!/bin/sh
-                exec env --default-signal '%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 $JVM -jar '%s' "$@"
-                """.formatted(JAVA, JAR));
+        Files.writeString(file("mq"), "#!/bin/sh\nexec env --default-signal " + CliJar.command());
         Files.setPosixFilePermissions(file("mq"), PosixFilePermissions.fromString("rwx------"));
     }
 
@@ -172,10 +164,7 @@ abstract class ProcessTests extends WithNode {
 
     @Test
     void topicListUsesClassArchiveAndLoadsNoGrpcClasses() throws IOException {
-        awaitExit(bash("'%s' -cp '%s' io.mq.cli.ClassArchive cache/mq.jsa".formatted(JAVA, JAR)), 0);
-
-        awaitExit(
-                bash("JVM='-XX:SharedArchiveFile=cache/mq.jsa -Xlog:class+load:file=classes' mq topic list > out"), 0);
+        awaitExit(bash("JVM=-Xlog:class+load:file=classes mq topic list > out"), 0);
 
         assertThat(file("classes"))
                 .content()
@@ -188,8 +177,8 @@ abstract class ProcessTests extends WithNode {
         run("topic create NAME").ok();
 
         awaitExit(
-                bash("'%s' -jar '%s' topic list --names > out"
-                        .formatted(JAVA, ServerOptions.in(mq.home()).jar())),
+                bash("'%s' -XX:TieredStopAtLevel=1 -jar '%s' topic list --names > out"
+                        .formatted(CliJar.JAVA, ServerOptions.in(mq.home()).jar())),
                 0);
 
         assertThat(file("out")).content().contains(name);

@@ -26,6 +26,8 @@ final class Browser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path SCREENSHOTS = Path.of("target", "console");
 
+    private static final boolean SAVES_SCREENSHOTS = Boolean.getBoolean("mq.system.screenshots");
+
     private final ChromeDriver driver = Chromium.start();
     private final String url;
     private ScreenProfile screen;
@@ -47,7 +49,8 @@ final class Browser implements AutoCloseable {
         await().atMost(TIMEOUT)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(20))
+                // Each attempt takes CPU time from the page, so back off.
+                .pollInterval((attempts, previous) -> Duration.ofMillis(Math.min(25L * attempts, 250)))
                 .ignoreExceptionsInstanceOf(WebDriverException.class)
                 .untilAsserted(assertion);
     }
@@ -163,7 +166,7 @@ final class Browser implements AutoCloseable {
         return ((List<?>) run(script)).stream().map(String::valueOf).toList();
     }
 
-    /** Checks the page with axe-core and for horizontal overflow, and saves a screenshot in {@code target/console}. */
+    /** Checks the page with axe-core and for horizontal overflow, and saves a screenshot if that is enabled. */
     Browser check(String name) throws IOException {
         if (run("return typeof axe").equals("undefined")) {
             driver.executeCdpCommand("Runtime.evaluate", Map.of("expression", resource("/axe.min.js")));
@@ -171,8 +174,10 @@ final class Browser implements AutoCloseable {
         eventually(() -> assertThat(strings("return probe.flaws()"))
                 .as("%s at %s", name, screen)
                 .isEmpty());
-        Path picture = Files.createDirectories(SCREENSHOTS).resolve("%s-%s.png".formatted(name, screen));
-        Files.write(picture, driver.getScreenshotAs(OutputType.BYTES));
+        if (SAVES_SCREENSHOTS) {
+            Path picture = Files.createDirectories(SCREENSHOTS).resolve("%s-%s.png".formatted(name, screen));
+            Files.write(picture, driver.getScreenshotAs(OutputType.BYTES));
+        }
         return this;
     }
 

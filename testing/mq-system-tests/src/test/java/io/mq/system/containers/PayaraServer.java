@@ -3,6 +3,7 @@ package io.mq.system.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.testkit.process.Ports;
+import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,13 +94,14 @@ final class PayaraServer extends StockServer {
 
     private List<String> asadmin(String... command) {
         Stream<String> program = Stream.of(
-                "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Duser.home=" + directory,
                 "-jar",
                 "payara6/glassfish/lib/client/appserver-cli.jar",
                 "--host=127.0.0.1",
                 "--port=" + adminPort);
-        return Stream.concat(program, Stream.of(command)).toList();
+        return Stream.of(ServerOptions.QUICK_START.stream(), program, Stream.of(command))
+                .flatMap(words -> words)
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.system.containers;
 
+import io.mq.system.Archives;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import org.awaitility.core.ConditionFactory;
 import org.jboss.shrinkwrap.api.Archive;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
-import org.jboss.shrinkwrap.api.exporter.ZipStoredExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 
 /** An unmodified Payara in its own process. It listens only on loopback, and runs {@link Neighbour} from its start. */
@@ -75,7 +75,7 @@ public abstract class StockServer implements AutoCloseable {
     void deploy(String name, Archive<?> archive) throws IOException {
         Path file = directory.resolve(archive.getName());
         if (!Files.exists(file)) {
-            archive.as(ZipStoredExporter.class).exportTo(file.toFile());
+            Archives.write(archive, file);
         }
         deploy(name, file);
     }

@@ -145,6 +145,7 @@ class StockServersIT {
             MqServerContainer.route(node.name(), node.server());
             node.server()
                     .await()
+                    .pollInterval(Duration.ofSeconds(1))
                     .ignoreExceptionsMatching(type(IOException.class))
                     .untilAsserted(() -> node.report("threads"));
             BEFORE.put(node, SHARED_STATE.stream().collect(Collectors.toMap(report -> report, node::report)));

@@ -45,10 +45,10 @@ final class Traffic implements AutoCloseable {
         producer = client.producer(TOPIC);
         consumer = client.consumer(ConsumerConfig.group(TOPIC, TOPIC).build());
         consumer.listen(message -> consumed.add(message.payloadText()));
-        publishers.add(threads.scheduleWithFixedDelay(this::publishOverGrpc, 0, 50, TimeUnit.MILLISECONDS));
+        publishers.add(threads.scheduleWithFixedDelay(this::publishOverGrpc, 0, 200, TimeUnit.MILLISECONDS));
         for (StockNode node : nodes) {
             publishers.add(
-                    threads.scheduleWithFixedDelay(() -> publishOverRest(node, login), 0, 300, TimeUnit.MILLISECONDS));
+                    threads.scheduleWithFixedDelay(() -> publishOverRest(node, login), 0, 800, TimeUnit.MILLISECONDS));
         }
     }
 

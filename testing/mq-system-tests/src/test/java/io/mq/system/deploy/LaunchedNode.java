@@ -1,5 +1,6 @@
 package io.mq.system.deploy;
 
+import io.mq.system.Archives;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.jboss.shrinkwrap.api.Archive;
-import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 
 /** A node started with extra options, whose standard output and standard error go to one file. */
 record LaunchedNode(Process process, Path log, String url) implements AutoCloseable {
@@ -34,9 +34,8 @@ record LaunchedNode(Process process, Path log, String url) implements AutoClosea
     }
 
     /** Writes an archive to a node's working directory, and returns the file name. */
-    static String export(Archive<?> archive, Path directory) {
-        archive.as(ZipExporter.class)
-                .exportTo(directory.resolve(archive.getName()).toFile());
+    static String export(Archive<?> archive, Path directory) throws IOException {
+        Archives.write(archive, directory.resolve(archive.getName()));
         return archive.getName();
     }
 

@@ -23,16 +23,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -61,12 +58,6 @@ class KafkaJavaClientIT extends WithKafka {
         return response.body();
     }
 
-    private Consumer<String, String> member(String protocol) {
-        Consumer<String, String> member = consumer(Map.of("group.id", name + protocol, "group.protocol", protocol));
-        member.subscribe(List.of(name));
-        return member;
-    }
-
     /** The codecs have native libraries, which the server loads from inside its archive. */
     @Test
     void everyCodecIsAccepted() throws Exception {
@@ -83,38 +74,6 @@ class KafkaJavaClientIT extends WithKafka {
 
         assertThat(values(reader(name), codecs.size()))
                 .isEqualTo(codecs.stream().map(codec -> codec.repeat(1000)).toList());
-    }
-
-    @Test
-    void recordsOffsetsAndMembersOfBothProtocolsSurviveKill() throws Exception {
-        createTopic(name, 1);
-        List<Consumer<String, String>> members = List.of(member("classic"), member("consumer"));
-        send("before");
-        for (Consumer<String, String> member : members) {
-            assertThat(values(member, 1)).containsExactly("before");
-            member.commitSync();
-        }
-
-        SharedServer.running().kill();
-        // If the producer has already dropped its metadata, send() blocks until the server is back.
-        FutureTask<RecordMetadata> during = new FutureTask<>(
-                () -> producer.send(new ProducerRecord<>(name, "during")).get());
-        new Thread(during).start();
-        SharedServer.running();
-
-        assertThat(during.get().offset()).isOne();
-        assertThat(values(reader(name), 2)).containsExactly("before", "during");
-        TopicPartition partition = new TopicPartition(name, 0);
-        for (Consumer<String, String> member : members) {
-            String group = member.groupMetadata().groupId();
-            assertThat(admin.listConsumerGroupOffsets(group)
-                            .partitionsToOffsetAndMetadata()
-                            .get()
-                            .get(partition)
-                            .offset())
-                    .isOne();
-            assertThat(values(member, 1)).containsExactly("during");
-        }
     }
 
     @ParameterizedTest

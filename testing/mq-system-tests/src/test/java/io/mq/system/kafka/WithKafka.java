@@ -44,10 +44,17 @@ abstract class WithKafka {
     @BeforeEach
     void open(TestInfo test) throws IOException {
         SharedServer.running();
-        name = test.getTestMethod().orElseThrow().getName() + "-"
-                + Integer.toHexString(test.getDisplayName().hashCode());
+        connect(
+                test.getTestMethod().orElseThrow().getName() + "-"
+                        + Integer.toHexString(test.getDisplayName().hashCode()),
+                Map.of());
+    }
+
+    void connect(String topicAndGroup, Map<String, ?> producerSettings) {
+        name = topicAndGroup;
         admin = closedLater(Admin.create(settings(Map.of())));
-        producer = closedLater(new KafkaProducer<>(settings(Map.of()), new StringSerializer(), new StringSerializer()));
+        producer = closedLater(
+                new KafkaProducer<>(settings(producerSettings), new StringSerializer(), new StringSerializer()));
     }
 
     @AfterEach
@@ -85,6 +92,12 @@ abstract class WithKafka {
         Map<String, Object> settings = settings(more);
         settings.putAll(Map.of("auto.offset.reset", "earliest", "enable.auto.commit", "false"));
         return closedLater(new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer()));
+    }
+
+    Consumer<String, String> member(String protocol) {
+        Consumer<String, String> member = consumer(Map.of("group.id", name + protocol, "group.protocol", protocol));
+        member.subscribe(List.of(name));
+        return member;
     }
 
     /** Returns a consumer at the start of a topic's first partition, without a group. */

@@ -116,8 +116,7 @@ class ClientLibrariesIT {
 
     @Test
     void workResumesAfterAKillAndNothingIsStoredTwice() throws IOException {
-        Map<Trial, Traffic> traffic = startTraffic();
-
+        Map<Trial, Traffic> traffic = startTraffic(Duration.ofMillis(40));
         server.kill();
         server = ServerProcess.start(options);
         long readyNanos = System.nanoTime();
@@ -149,7 +148,8 @@ class ClientLibrariesIT {
             try (Deployment all =
                     Deployment.of(nodes.stream().map(Node::grpcAddress).toList(), Login.NONE)) {
                 use(all, "failover");
-                Map<Trial, Traffic> traffic = startTraffic();
+                // A cluster takes longer to respond, so fewer requests suffice to have some in flight.
+                Map<Trial, Traffic> traffic = startTraffic(Duration.ofMillis(100));
 
                 nodes.get(0).pause();
                 eachLibrary(trial -> traffic.get(trial).awaitProgress());
@@ -443,10 +443,10 @@ class ClientLibrariesIT {
         CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).join();
     }
 
-    private Map<Trial, Traffic> startTraffic() {
+    private Map<Trial, Traffic> startTraffic(Duration pause) {
         Map<Trial, Traffic> traffic = new ConcurrentHashMap<>();
         eachLibrary(trial -> {
-            traffic.put(trial, Traffic.start(trial));
+            traffic.put(trial, Traffic.start(trial, pause));
             traffic.get(trial).awaitProgress();
         });
         return traffic;

@@ -39,18 +39,22 @@ final class Driver implements AutoCloseable {
 
     static Driver start(Library library, Path installed, Map<String, Object> options) throws IOException {
         Path directory = Files.createTempDirectory(installed, library.name());
-        return new Driver(
-                directory,
-                new ProcessBuilder(library.driver(installed, JSON.writeValueAsString(options)))
-                        .directory(directory.toFile())
-                        .redirectOutput(directory.resolve("events").toFile())
-                        .redirectError(directory.resolve("errors").toFile())
-                        .start());
+        ProcessBuilder builder = new ProcessBuilder(library.driver(installed, JSON.writeValueAsString(options)))
+                .directory(directory.toFile())
+                .redirectOutput(directory.resolve("events").toFile())
+                .redirectError(directory.resolve("errors").toFile());
+        // These would make every start parse certificates that no test needs, or compile the library again.
+        builder.environment().remove("NODE_EXTRA_CA_CERTS");
+        builder.environment().remove("PYTHONDONTWRITEBYTECODE");
+        return new Driver(directory, builder.start());
     }
 
     /** Waits long enough for an election on a loaded machine. */
     static ConditionFactory eventually() {
-        return await().pollInSameThread().pollInterval(Duration.ofMillis(50)).atMost(Duration.ofSeconds(90));
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval((attempts, previous) -> Duration.ofMillis(Math.min(20L * attempts, 200)))
+                .atMost(Duration.ofSeconds(90));
     }
 
     /** Sends a command without waiting for its result. */

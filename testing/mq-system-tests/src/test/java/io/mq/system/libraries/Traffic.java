@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.Partitioner;
 import io.mq.proto.Message;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,13 +25,14 @@ record Traffic(Trial trial, Driver publisher, Driver worker, Driver consumer) {
     /** More than the buffer holds, so this many jobs show that the publisher works too. */
     private static final int PROGRESS_JOBS = 250;
 
-    static Traffic start(Trial trial) throws IOException {
+    /** Starts traffic whose publisher pauses after every five messages. */
+    static Traffic start(Trial trial, Duration pause) throws IOException {
         Driver publisher = trial.client(OPTIONS);
         publisher.run("createTopic", trial.name, Map.of("partitions", PARTITIONS));
         publisher.run("createGroup", trial.name, trial.name, Map.of("lease", 5000, "maxAttempts", -1));
         return new Traffic(
                 trial,
-                publisher.begin("publishNumbers", trial.name),
+                publisher.begin("publishNumbers", trial.name, pause.toMillis()),
                 trial.client(OPTIONS).begin("work", trial.name, trial.name, Map.of("concurrency", 4)),
                 trial.client(OPTIONS).begin("consume", trial.name, trial.name + "-log", "never", false));
     }

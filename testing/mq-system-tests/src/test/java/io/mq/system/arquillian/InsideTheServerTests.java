@@ -21,15 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import org.jboss.arquillian.container.test.api.Deployment;
-import org.jboss.arquillian.junit5.ArquillianExtension;
-import org.jboss.shrinkwrap.api.spec.EnterpriseArchive;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests that run inside the server's web application, where the broker can be injected. */
-@ExtendWith(ArquillianExtension.class)
-class InsideTheServerIT {
+/**
+ * Tests that run inside the server's web application, where the broker can be injected. They share the server of
+ * {@link SmokeIT}, to save a start.
+ */
+abstract class InsideTheServerTests {
 
     @EJB(lookup = "java:app/mq-ejb/BrokerBean")
     private BrokerBean bean;
@@ -39,11 +37,6 @@ class InsideTheServerIT {
 
     @Inject
     private Configuration configuration;
-
-    @Deployment
-    static EnterpriseArchive deployment() {
-        return TestEar.with(InsideTheServerIT.class);
-    }
 
     @Test
     void brokerIsInjectedWithoutAProxy() {
