@@ -56,7 +56,7 @@ class ChaosClusterIT {
         boolean isKafka = clients.equals(KAFKA);
         ClusterRun run = new ClusterRun(
                 directory, NODES, isKafka ? KAFKA_SHARDS : SHARDS, network, faults.size(), faults, SEED, System.out);
-        ClusterReport report = (isKafka ? run.withKafkaClients() : run.paced()).run();
+        ClusterReport report = (isKafka ? run.withKafkaClients() : run).paced().run();
 
         assertThat(report.stuck()).as("stuck, seed %d", SEED).isEmpty();
         assertThat(report.outages()).as("outages, seed %d", SEED).isEmpty();

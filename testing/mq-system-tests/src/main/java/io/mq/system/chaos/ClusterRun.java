@@ -19,6 +19,7 @@ import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Probe;
+import io.mq.system.chaos.workload.Throttle;
 import io.mq.system.chaos.workload.TieredTopics;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.cluster.Cluster;
@@ -111,6 +112,9 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     private final Findings findings;
     private final Gaps gaps = new Gaps();
 
+    /** Engaged from the repair of a fault until the next round. Only a {@link #paced} run obeys it. */
+    private final Throttle throttle = new Throttle();
+
     /** The server jar that the nodes run before the first round; empty for the current version. */
     private Optional<Path> released = Optional.empty();
 
@@ -174,9 +178,14 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         return this;
     }
 
-    /** Limits the rate of all producers, which shortens a run on a small machine. */
+    /**
+     * Limits the rate of the log or Kafka producers, most of all between faults, which shortens a run on a small
+     * machine. Call this after {@link #withKafkaClients}.
+     */
     public ClusterRun paced() {
-        workload = LogWorkload.paced(seed);
+        workload = workload instanceof KafkaWorkload
+                ? new KafkaWorkload(seed, throttle)
+                : LogWorkload.paced(seed, throttle);
         return this;
     }
 
@@ -324,6 +333,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         try (FailoverClients clients = new FailoverClients(cluster.login());
                 ProgressCheck check = new ProgressCheck(cluster, shardProbes, gapMax, findings, round, fault)) {
             List<String> healthy = healthyAddresses(fault);
+            throttle.setEngaged(false);
             startClients(healthy, clients);
             List<GapClock> all = new ArrayList<>(clocks());
             all.addAll(check.start(healthy, PROBE_DEADLINE, workload.watcher().gaps()));
@@ -332,6 +342,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
             clocks().forEach(GapClock::begin);
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             during = check.run();
+            throttle.setEngaged(true);
             cluster.awaitReady(Fault.READY_LIMIT);
             gap = awaitEndOfGap(fault);
             awaitDelivered();

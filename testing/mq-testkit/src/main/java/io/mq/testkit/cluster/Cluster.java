@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -219,7 +220,8 @@ public final class Cluster implements Closeable {
     /** Waits until every node passes its readiness check. */
     public void awaitReady(Duration limit) throws StuckException, InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        while (!areAllReady()) {
+        List<Node> order = new ArrayList<>(nodes);
+        while (!areAllReady(order)) {
             if (!nodes.stream().allMatch(Node::isAlive)) {
                 throw stuck("a node exited unexpectedly");
             } else if (System.nanoTime() > end) {
@@ -229,9 +231,11 @@ public final class Cluster implements Closeable {
         }
     }
 
-    private boolean areAllReady() throws InterruptedException {
-        for (Node node : nodes) {
-            if (!node.isReady()) {
+    /** Moves a node that is not ready to the front, so that the next polls spare the others. */
+    private static boolean areAllReady(List<Node> order) throws InterruptedException {
+        for (int i = 0; i < order.size(); i++) {
+            if (!order.get(i).isReady()) {
+                Collections.swap(order, 0, i);
                 return false;
             }
         }

@@ -7,6 +7,7 @@ import io.mq.system.chaos.workload.FailedCalls;
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.Probe;
+import io.mq.system.chaos.workload.Throttle;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.process.Login;
 import java.io.PrintStream;
@@ -49,6 +50,7 @@ public final class KafkaWorkload implements Workload {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
     private final Random random;
+    private final Throttle throttle;
     private final TopicScript log;
     private final TopicScript table;
     private final List<TopicScript> scripts;
@@ -72,6 +74,11 @@ public final class KafkaWorkload implements Workload {
     }
 
     public KafkaWorkload(long seed) {
+        this(seed, new Throttle());
+    }
+
+    public KafkaWorkload(long seed, Throttle throttle) {
+        this.throttle = throttle;
         random = new Random(seed);
         log = new TopicScript(TOPIC, false, seed);
         table = new TopicScript("compacted", true, seed + 1);
@@ -106,6 +113,7 @@ public final class KafkaWorkload implements Workload {
                             clients.producer(codec),
                             scripts,
                             partitions,
+                            throttle,
                             producers.get(i).gaps(),
                             findings));
         }

@@ -2,6 +2,8 @@ package io.mq.system.chaos.kafka;
 
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
+import io.mq.system.chaos.workload.Pace;
+import io.mq.system.chaos.workload.Throttle;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +18,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 final class ScriptProducer implements KafkaClients.Loop {
 
     /** Each turn sends one record to each partition of each topic. */
-    private static final Duration TURN = Duration.ofMillis(50);
+    private static final Pace TURNS = new Pace(1, Duration.ofMillis(50));
 
     /** Enough for five requests in flight to each node when a fault begins, and more batches behind them. */
     private static final int TURNS_IN_FLIGHT = 20;
@@ -24,6 +26,7 @@ final class ScriptProducer implements KafkaClients.Loop {
     private final Producer<byte[], byte[]> producer;
     private final List<TopicScript> scripts;
     private final List<Integer> partitions;
+    private final Pace pace;
     private final GapClock gaps;
     private final Findings findings;
 
@@ -34,11 +37,13 @@ final class ScriptProducer implements KafkaClients.Loop {
             Producer<byte[], byte[]> producer,
             List<TopicScript> scripts,
             List<Integer> partitions,
+            Throttle throttle,
             GapClock gaps,
             Findings findings) {
         this.producer = producer;
         this.scripts = scripts;
         this.partitions = partitions;
+        this.pace = throttle.applyTo(TURNS);
         this.gaps = gaps;
         this.findings = findings;
     }
@@ -49,7 +54,7 @@ final class ScriptProducer implements KafkaClients.Loop {
         try {
             while (true) {
                 turns.add(send());
-                Thread.sleep(TURN.toMillis());
+                Thread.sleep(pace.rest().get().toMillis());
                 while (turns.size() >= TURNS_IN_FLIGHT || (!turns.isEmpty() && isDone(turns.element()))) {
                     confirm(turns.remove());
                 }

@@ -13,6 +13,7 @@ import io.mq.system.chaos.workload.FailedCalls;
 import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Pace;
+import io.mq.system.chaos.workload.Throttle;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.process.Login;
 import java.io.PrintStream;
@@ -176,9 +177,11 @@ public final class LogWorkload implements Workload {
     }
 
     /** Like {@link #ofACluster}, but with slower producers, which leaves more CPU time for a restarting node. */
-    public static LogWorkload paced(long seed) {
+    public static LogWorkload paced(long seed, Throttle throttle) {
         Pace bursts = new Pace(32, Duration.ofMillis(400));
-        return new LogWorkload(seed, CLUSTER_PRODUCERS, new Pace(1, Duration.ofMillis(50)), bursts, bursts);
+        Pace singles = new Pace(1, Duration.ofMillis(50));
+        // The idempotent producer keeps its rate, so that a restarted node can be far enough behind to need a snapshot.
+        return new LogWorkload(seed, CLUSTER_PRODUCERS, throttle.applyTo(singles), throttle.applyTo(bursts), bursts);
     }
 
     /**
