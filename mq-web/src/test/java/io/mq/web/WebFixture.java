@@ -90,7 +90,7 @@ public final class WebFixture implements AutoCloseable {
 
     private final ExecutorService workers = DeferredCompletion.workers(WORKERS, 4);
     private final HttpServer server = new HttpServer();
-    private final NetworkListener listener = new NetworkListener("http", "127.0.0.1", 0);
+    private final NetworkListener listener;
     private volatile CompletableFuture<Boolean> quorum = CompletableFuture.completedFuture(true);
 
     public WebFixture(Path directory, Leadership leadership) throws IOException {
@@ -107,7 +107,7 @@ public final class WebFixture implements AutoCloseable {
     }
 
     WebFixture(Path directory, Leadership leadership, Map<String, String> more, long heapBytes) throws IOException {
-        this(open(directory, leadership, more, heapBytes));
+        this(open(directory, leadership, more, heapBytes), 0);
     }
 
     private static Node open(Path directory, Leadership leadership, Map<String, String> more, long heapBytes) {
@@ -142,7 +142,9 @@ public final class WebFixture implements AutoCloseable {
         return new Node(configuration, broker, sessions, new PrometheusRegistry());
     }
 
-    public WebFixture(Node node) throws IOException {
+    /** @param port the loopback port to listen on, or 0 for a free one */
+    public WebFixture(Node node, int port) throws IOException {
+        listener = new NetworkListener("http", "127.0.0.1", port);
         Configuration configuration = node.configuration();
         tls = NodeTls.from(configuration, Optional.empty());
         broker = node.broker();

@@ -3,17 +3,25 @@ package io.mq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
+import io.mq.system.released.RestNode;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
-/** The configuration and processes of a local three-node cluster. No node runs until the test launches it. */
+/**
+ * The configuration and nodes of a local three-node cluster. No node runs until the test launches it, either as a real
+ * server or in this JVM.
+ */
 final class ClusterServers implements AutoCloseable {
 
     /**
@@ -24,11 +32,20 @@ final class ClusterServers implements AutoCloseable {
 
     static final int SIZE = 3;
 
+    /** The pause between REST requests in a long wait. Faster polling takes CPU time from the nodes that start. */
+    static final Duration REST_POLL = Duration.ofMillis(500);
+
     /** The election timeout. The default is shorter and would cause spurious elections on a loaded machine. */
     private static final String ELECTION_TIMEOUT = "2s";
 
     private final List<ServerOptions> options = new ArrayList<>();
-    private final List<ServerProcess> servers = new ArrayList<>();
+    private final Map<Integer, ServerProcess> servers = new HashMap<>();
+    private final Map<Integer, RestNode> inThisJvm = new HashMap<>();
+
+    /** Configures a single node instead, for tests that run with and without a cluster. */
+    ClusterServers(ServerOptions single) {
+        options.add(single);
+    }
 
     /** Configures the nodes, and appends {@code arguments} to the command line of each. */
     ClusterServers(Path directory, String... arguments) throws IOException {
@@ -54,6 +71,10 @@ final class ClusterServers implements AutoCloseable {
         }
     }
 
+    int count() {
+        return options.size();
+    }
+
     ServerOptions options(int number) {
         return options.get(number);
     }
@@ -65,14 +86,53 @@ final class ClusterServers implements AutoCloseable {
 
     ServerProcess launch(int number) throws IOException {
         ServerProcess launched = ServerProcess.launch(options.get(number));
-        servers.add(launched);
+        servers.put(number, launched);
         return launched;
     }
 
-    static void awaitMember(ServerProcess server) throws IOException {
+    /** Saves a server start for a node that the test does not kill. */
+    void launchInThisJvm(int number) throws IOException {
+        inThisJvm.put(number, RestNode.launch(options.get(number), InstantSource.system()));
+    }
+
+    /** Gracefully stops a node that runs in this JVM. */
+    void stop(int number) throws IOException {
+        inThisJvm.remove(number).close();
+    }
+
+    /** Returns the latest process of a node that runs as a real server. */
+    ServerProcess process(int number) {
+        return servers.get(number);
+    }
+
+    String grpcAddress(int number) {
+        return inThisJvm.containsKey(number)
+                ? inThisJvm.get(number).addresses().grpc()
+                : process(number).grpcAddress();
+    }
+
+    String httpUrl(int number) {
+        return inThisJvm.containsKey(number)
+                ? inThisJvm.get(number).addresses().url()
+                : process(number).httpUrl();
+    }
+
+    void awaitMembers() throws IOException {
+        for (int i = 0; i < count(); i++) {
+            awaitMember(i);
+        }
+    }
+
+    void awaitMember(int number) throws IOException {
+        if (inThisJvm.containsKey(number)) {
+            inThisJvm.get(number).awaitReady(SOON);
+            return;
+        }
+        ServerProcess server = process(number);
         server.awaitReady();
         try (RestClient rest = new RestClient(server.httpUrl())) {
             await().atMost(SOON)
+                    .pollInterval(REST_POLL)
                     .untilAsserted(() -> assertThat(rest.get("/health/ready"))
                             .satisfies(health -> assertThat(health.statusCode())
                                     .as("%s%n%s", health.body(), server.errors())
@@ -80,9 +140,12 @@ final class ClusterServers implements AutoCloseable {
         }
     }
 
-    /** Kills all running servers. */
+    /** Kills the real servers, and stops the other nodes. */
     @Override
-    public void close() {
-        servers.forEach(ServerProcess::kill);
+    public void close() throws IOException {
+        try (Closer nodes = Closer.create()) {
+            inThisJvm.values().forEach(nodes::register);
+            servers.values().forEach(nodes::register);
+        }
     }
 }

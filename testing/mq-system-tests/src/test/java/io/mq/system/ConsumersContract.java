@@ -74,7 +74,7 @@ abstract class ConsumersContract {
     }
 
     @AfterAll
-    void killServers() {
+    void killServers() throws IOException {
         servers.close();
     }
 

@@ -1,7 +1,6 @@
 package io.mq.system;
 
 import static io.mq.system.ClusterServers.SOON;
-import static io.mq.system.ClusterServers.awaitMember;
 import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
 import static io.mq.system.chaos.workload.Calls.millis;
@@ -42,13 +41,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the files of real servers with a master key contain no plaintext of a message, even after a kill. */
+/** Checks that the files of nodes with a master key contain no plaintext of a message, even after a kill. */
 class EncryptionIT {
 
     private static final String MARKER = "XyZZy-marker";
     private static final String KEY_FILE = "mq.encryption.master-key-file";
     private static final String SPARE_KEY = "6b".repeat(32);
     private static final int BAD_CONFIGURATION = 2;
+
+    /** The cluster node that is killed. It is a real server once it has the key; the others run in this JVM. */
+    private static final int VICTIM = 2;
 
     /**
      * A message of this size takes the write path for large batches: it is written directly to its segment, and the
@@ -249,14 +251,11 @@ class EncryptionIT {
     @Tag("campaign")
     void enablingEncryptionByRollingRestartLeavesNoPlaintext() throws Exception {
         try (ClusterServers servers = new ClusterServers(directory, "--cluster-shards", "2")) {
-            List<ServerProcess> running = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
-                running.add(servers.launch(i));
+                servers.launchInThisJvm(i);
             }
-            for (ServerProcess server : running) {
-                awaitMember(server);
-            }
-            try (TestClient client = new TestClient(running.get(0).grpcAddress())) {
+            servers.awaitMembers();
+            try (TestClient client = new TestClient(servers.grpcAddress(0))) {
                 await().atMost(SOON)
                         .ignoreExceptionsMatching(outage(Code.FAILED_PRECONDITION))
                         .until(() -> {
@@ -266,55 +265,60 @@ class EncryptionIT {
             }
             List<String> published = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
-                running.get(i).terminate();
-                assertThat(running.get(i).awaitExit(SOON)).isPresent();
+                servers.stop(i);
                 // Publish one large and one small message. Encryption cannot begin while a node is down, so both reach
                 // the Raft log as plaintext. The test later checks that this plaintext is removed.
-                try (TestClient client = new TestClient(
-                        running.get((i + 1) % ClusterServers.SIZE).grpcAddress())) {
+                try (TestClient client = new TestClient(servers.grpcAddress((i + 1) % ClusterServers.SIZE))) {
                     published.add(publish(client, 109 + 10 * i));
                     published.add(publish(client, 100 + i));
                 }
                 soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
                         .untilAsserted(
                                 () -> assertThat(filesWithMarker(directory)).isNotEmpty());
-                giveKey(servers, i);
-                running.set(i, servers.launch(i));
-                awaitMember(running.get(i));
+                startWithKey(servers, i);
             }
-            for (ServerProcess server : running) {
-                awaitEncryption(server);
+            for (int i = 0; i < ClusterServers.SIZE; i++) {
+                awaitEncryption(servers.httpUrl(i));
             }
             await().atMost(SOON)
                     .pollInterval(COSTLY_POLL)
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .untilAsserted(() -> assertThat(filesWithMarker(directory)).isEmpty());
 
-            try (TestClient client = new TestClient(running.get(1).grpcAddress())) {
+            try (TestClient client = new TestClient(servers.grpcAddress(1))) {
                 for (int i = 0; i < 20; i++) {
                     published.add(publish(client, i));
                 }
                 storeQueueMessages(client);
             }
-            shredAnotherTopic(running.get(2));
-            running.get(2).kill();
-            deleteTree(servers.options(2).dataDirectory());
-            ServerProcess restarted = servers.launch(2);
-            awaitMember(restarted);
-            try (TestClient client = new TestClient(restarted.grpcAddress())) {
+            shredAnotherTopic(servers.process(VICTIM));
+            servers.process(VICTIM).kill();
+            deleteTree(servers.options(VICTIM).dataDirectory());
+            startWithKey(servers, VICTIM);
+            try (TestClient client = new TestClient(servers.grpcAddress(VICTIM))) {
                 assertThat(read(client, published.size())).isEqualTo(published);
                 // Retry, because calls may fail while the node takes over the leadership of a shard.
                 soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND)).untilAsserted(() -> assertJobsAreKept(client));
             }
+            // A graceful stop might remove plaintext that a kill would leave behind.
+            assertThat(soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                            .until(() -> filesWithMarker(directory), files -> true))
+                    .isEmpty();
         }
         for (int i = 0; i < ClusterServers.SIZE; i++) {
             assertThat(filesWithMarker(directory.resolve("n" + i))).isEmpty();
         }
     }
 
-    private void giveKey(ClusterServers servers, int node) {
+    private void startWithKey(ClusterServers servers, int node) throws IOException {
         servers.set(node, KEY_FILE, keyFile.toString());
         servers.set(node, "mq.checkpoint.interval", "2s");
+        if (node == VICTIM) {
+            servers.launch(node);
+        } else {
+            servers.launchInThisJvm(node);
+        }
+        servers.awaitMember(node);
     }
 
     /** Creates and shreds a topic with two partitions, so that the topic has encryption keys in both shards. */
@@ -332,7 +336,7 @@ class EncryptionIT {
         }
         ProgramRun run = ProgramRun.in(
                 directory,
-                "java -jar %s topic shred doomed --url %s"
+                "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar %s topic shred doomed --url %s"
                         .formatted(System.getProperty("mq.system.server-jar"), server.httpUrl()));
         assertThat(run.output())
                 .contains("'doomed' is deleted", "(line 1 of the key file)")
@@ -342,8 +346,8 @@ class EncryptionIT {
         Files.writeString(keyFile, SPARE_KEY);
     }
 
-    private static void awaitEncryption(ServerProcess server) {
-        try (RestClient rest = new RestClient(server.httpUrl())) {
+    private static void awaitEncryption(String url) {
+        try (RestClient rest = new RestClient(url)) {
             await().atMost(SOON)
                     .pollInterval(COSTLY_POLL)
                     .untilAsserted(() -> assertThat(rest.get("/metrics").body()).contains("mq_encryption_active 1"));

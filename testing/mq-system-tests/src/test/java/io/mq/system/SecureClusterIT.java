@@ -86,14 +86,17 @@ class SecureClusterIT {
         for (ServerProcess node : nodes) {
             node.awaitReady();
             await().atMost(SOON)
+                    .pollInterval(ClusterServers.REST_POLL)
                     .untilAsserted(() ->
                             assertThat(curl(node, "/health/ready").output()).contains("\"UP\""));
-            await().atMost(SOON).until(() -> listTopics(node, administrator) == Status.Code.OK);
+            await().atMost(SOON)
+                    .pollInterval(ClusterServers.REST_POLL)
+                    .until(() -> listTopics(node, administrator) == Status.Code.OK);
         }
     }
 
     @AfterAll
-    void stop() {
+    void stop() throws IOException {
         cluster.close();
     }
 

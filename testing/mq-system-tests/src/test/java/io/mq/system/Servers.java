@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.client.MqClient;
 import io.mq.testkit.process.ServerOptions;
-import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,37 +11,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The nodes that the tests of a class share, with a client for each. */
 final class Servers implements AutoCloseable {
 
-    private final List<ServerProcess> processes;
-    private final List<TestClient> clients;
-    private final List<ServerOptions> options;
+    private final ClusterServers nodes;
+    private final List<TestClient> clients = new ArrayList<>();
     private final int shards;
 
-    private Servers(List<ServerProcess> processes, List<ServerOptions> options, int shards) {
-        this.processes = new ArrayList<>(processes);
-        this.options = options;
+    private Servers(ClusterServers nodes, int shards) {
+        this.nodes = nodes;
         this.shards = shards;
-        this.clients = processes.stream()
-                .map(server -> new TestClient(server.grpcAddress()))
-                .collect(Collectors.toCollection(ArrayList::new));
+        for (int i = 0; i < nodes.count(); i++) {
+            clients.add(new TestClient(nodes.grpcAddress(i)));
+        }
     }
 
     static Servers single(Path directory) throws IOException {
-        ServerOptions options = ServerOptions.in(directory).withFixedGrpcPort();
-        return new Servers(List.of(ServerProcess.start(options)), List.of(options), 1);
+        ClusterServers single = new ClusterServers(ServerOptions.in(directory).withFixedGrpcPort());
+        try {
+            single.launch(0).awaitReady();
+            return new Servers(single, 1);
+        } catch (IOException | RuntimeException e) {
+            single.close();
+            throw e;
+        }
     }
 
     /**
      * Starts three nodes. The last node is drained, so it leads no shard. The other two share the leadership evenly.
+     * Only the first node is a real server, which can be killed.
      */
     static Servers cluster(Path directory, int shards) throws IOException {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
-            Servers servers = joined(cluster, cluster.launch(0), shards);
+            cluster.launch(0);
+            cluster.launchInThisJvm(1);
+            cluster.launchInThisJvm(2);
+            Servers servers = joined(cluster, shards);
             servers.postClusterCommand("nodes/n2/drain");
             servers.awaitBalance();
             return servers;
@@ -54,55 +60,57 @@ final class Servers implements AutoCloseable {
 
     /**
      * Grows a single node into a three-node cluster with one shard. The single node's data must be in the subdirectory
-     * {@code n0}.
+     * {@code n0}. The first and the last node are real servers, which can be killed.
      */
     static Servers grown(Path directory) throws IOException {
         ClusterServers cluster = new ClusterServers(directory);
         try {
-            ServerProcess first = cluster.launch(0);
-            ClusterServers.awaitMember(first);
-            return joined(cluster, first, 1);
+            cluster.launch(0);
+            cluster.awaitMember(0);
+            cluster.launch(2);
+            cluster.launchInThisJvm(1);
+            return joined(cluster, 1);
         } catch (IOException | RuntimeException | AssertionError e) {
             cluster.close();
             throw e;
         }
     }
 
-    /** Launches the other two nodes, and waits until all three are members. */
-    private static Servers joined(ClusterServers cluster, ServerProcess first, int shards) throws IOException {
-        List<ServerProcess> launched = List.of(first, cluster.launch(1), cluster.launch(2));
-        for (ServerProcess server : launched) {
-            ClusterServers.awaitMember(server);
-        }
-        Servers servers =
-                new Servers(launched, List.of(cluster.options(0), cluster.options(1), cluster.options(2)), shards);
+    /** Waits until all three nodes are members. */
+    private static Servers joined(ClusterServers cluster, int shards) throws IOException {
+        cluster.awaitMembers();
+        Servers servers = new Servers(cluster, shards);
         servers.postClusterCommand("upgrade");
         return servers;
     }
 
     private void awaitBalance() {
         await().atMost(ClusterServers.SOON)
+                .pollInterval(ClusterServers.REST_POLL)
                 .during(Duration.ofSeconds(2))
-                .until(
-                        () -> List.of(shardsLedBy(0), shardsLedBy(1)),
-                        led -> led.get(0) + led.get(1) == shards && Math.abs(led.get(0) - led.get(1)) <= 1);
+                .until(() -> rest(0).get("/api/v1/cluster").body(), description -> {
+                    long first = shardsLedBy(0, description);
+                    long second = shardsLedBy(1, description);
+                    return first + second == shards && Math.abs(first - second) <= 1;
+                });
     }
 
     private void postClusterCommand(String path) {
         await().atMost(ClusterServers.SOON)
+                .pollInterval(ClusterServers.REST_POLL)
                 .until(() -> rest(0).json("POST", "/api/v1/cluster/" + path, "").statusCode(), status -> status == 200);
     }
 
     /** Returns the number of shards that a node leads. */
-    private long shardsLedBy(int node) throws IOException, InterruptedException {
+    private static long shardsLedBy(int node, String description) {
         return Pattern.compile("\"leader\":\"n%d\"".formatted(node))
-                .matcher(rest(0).get("/api/v1/cluster").body())
+                .matcher(description)
                 .results()
                 .count();
     }
 
     int count() {
-        return processes.size();
+        return nodes.count();
     }
 
     /**
@@ -118,7 +126,7 @@ final class Servers implements AutoCloseable {
     }
 
     String httpUrl(int node) {
-        return processes.get(node % count()).httpUrl();
+        return nodes.httpUrl(node % count());
     }
 
     MqClient javaClient(int node) {
@@ -126,7 +134,7 @@ final class Servers implements AutoCloseable {
     }
 
     String grpcAddress(int node) {
-        return processes.get(node % count()).grpcAddress();
+        return nodes.grpcAddress(node % count());
     }
 
     /** Returns a queue whose topic and group have the same name, and whose calls rotate through the nodes. */
@@ -140,7 +148,7 @@ final class Servers implements AutoCloseable {
      * waits until leadership is balanced again.
      */
     long liveHeapBytes(int node) throws IOException {
-        long bytes = processes.get(node).liveHeapBytes();
+        long bytes = nodes.process(node).liveHeapBytes();
         if (shards > 1) {
             awaitBalance();
         }
@@ -149,8 +157,8 @@ final class Servers implements AutoCloseable {
 
     /** Restarts a killed node, and waits until it leads its share of the shards. */
     void restart(int node) throws IOException {
-        processes.set(node, ServerProcess.launch(options.get(node)));
-        ClusterServers.awaitMember(processes.get(node));
+        nodes.launch(node);
+        nodes.awaitMember(node);
         clients.set(node, new TestClient(grpcAddress(node))).close();
         if (shards > 1) {
             awaitBalance();
@@ -158,12 +166,12 @@ final class Servers implements AutoCloseable {
     }
 
     void kill(int node) {
-        processes.get(node).kill();
+        nodes.process(node).kill();
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         clients.forEach(TestClient::close);
-        processes.forEach(ServerProcess::kill);
+        nodes.close();
     }
 }

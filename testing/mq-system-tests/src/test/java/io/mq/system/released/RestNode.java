@@ -33,8 +33,8 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 
 /**
- * A node in the test's JVM, without Payara and the launcher. Unlike the embedded broker, it serves REST and can be the
- * only node of a cluster, which the recordings need. It lacks {@code /health}, which Payara serves.
+ * A node in the test's JVM, without Payara and the launcher. Unlike the embedded broker, it serves REST and can be a
+ * node of a cluster. It lacks {@code /health}, which Payara serves.
  */
 public final class RestNode implements Closeable {
 
@@ -42,6 +42,7 @@ public final class RestNode implements Closeable {
     private static final long HEAP_BYTES = 256L << 20;
 
     private final Closer parts = Closer.create();
+    private Broker broker;
     private Addresses addresses;
 
     private RestNode() {}
@@ -53,9 +54,21 @@ public final class RestNode implements Closeable {
 
     /** Starts a node whose clock runs on from the given time. */
     public static RestNode startAt(Instant time, ServerOptions options) throws IOException {
+        RestNode node = launch(options, clockFrom(time));
+        try {
+            node.awaitReady(Duration.ofMinutes(1));
+            return node;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** Starts a node without waiting until it is ready, for which it may need other nodes. */
+    public static RestNode launch(ServerOptions options, InstantSource clock) throws IOException {
         RestNode node = new RestNode();
         try {
-            node.open(options, clockFrom(time));
+            node.open(options, clock);
             return node;
         } catch (IOException | RuntimeException e) {
             node.close();
@@ -76,23 +89,31 @@ public final class RestNode implements Closeable {
                 metrics ->
                         openBroker(configuration, BrokerPlatform.real(metrics).withClock(clock)));
         parts.register(services::close);
-        Broker broker = services.broker();
+        broker = services.broker();
         Sessions sessions = services.sessions();
 
         GrpcServer grpc = GrpcServer.start(GrpcConfig.from(configuration), broker, sessions, NodeTls.NONE);
         parts.register(grpc);
         broker.status().setGrpcAddresses(grpc.addresses());
-        KafkaServer kafka = KafkaServer.start(configuration, broker, sessions, NodeTls.NONE);
-        parts.register(kafka::close);
-        WebFixture web = new WebFixture(new WebFixture.Node(
-                configuration, broker, sessions, services.metrics().registry()));
+        String kafkaAddress = options.settings().getOrDefault("mq.kafka.addr", "");
+        if (!kafkaAddress.isEmpty()) {
+            KafkaServer kafka = KafkaServer.start(configuration, broker, sessions, NodeTls.NONE);
+            parts.register(kafka::close);
+        }
+        WebFixture web = new WebFixture(
+                new WebFixture.Node(
+                        configuration, broker, sessions, services.metrics().registry()),
+                configuration.get(NodeSettings.HTTP_ADDR).port());
         parts.register(web::stopServing);
 
         addresses = new Addresses(
                 "127.0.0.1:" + grpc.addresses().get(0).getPort(),
                 "http://127.0.0.1:" + web.address().getPort(),
-                options.kafkaAddress());
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(broker.status()::health, health -> health.isReady());
+                kafkaAddress);
+    }
+
+    public void awaitReady(Duration limit) {
+        Awaitility.await().atMost(limit).until(broker.status()::health, health -> health.isReady());
     }
 
     private Broker openBroker(Configuration configuration, BrokerPlatform platform) {
