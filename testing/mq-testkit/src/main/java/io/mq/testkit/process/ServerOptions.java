@@ -49,8 +49,10 @@ public record ServerOptions(
             "-XX:TieredStopAtLevel=1",
             // Keep the normal code cache size. TieredStopAtLevel=1 would shrink it to 48 MB.
             "-XX:ReservedCodeCacheSize=240m",
-            // Compile methods earlier than usual, which takes less CPU time than interpreting them.
-            "-XX:CompileThresholdScaling=0.3",
+            // Most of a server's code runs too rarely to repay inlining at the usual depth.
+            "-XX:C1MaxInlineSize=15",
+            "-XX:C1MaxInlineLevel=3",
+            "-XX:CICompilerCount=1",
             // Huge pages halve the page faults. A system without them gets neither an error nor a warning.
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-Xlog:pagesize=off",
@@ -66,6 +68,11 @@ public record ServerOptions(
                             "-XX:+UnlockExperimentalVMOptions",
                             "-XX:SymbolTableSize=1048576",
                             "-XX:InitialHeapSize=192m",
+                            "-XX:-UsePerfData",
+                            // Class loaders throw thousands of exceptions, deep in Payara's call stacks.
+                            "-XX:MaxJavaStackTraceDepth=64",
+                            // The default since Java 18. It spares a check for each class that a class refers to.
+                            "-Djava.security.manager=disallow",
                             "-XX:+UnlockDiagnosticVMOptions",
                             "-XX:-BytecodeVerificationRemote"))
             .toList();
