@@ -118,10 +118,14 @@ public final class ReserveFile {
 
     private void grow(long size) throws IOException {
         // Zeros or repeated blocks would take no space on a file system that compresses or deduplicates.
-        byte[] noise = new byte[(int) Math.min(STEP_BYTES, targetBytes - size)];
-        new SplittableRandom(size).nextBytes(noise);
+        ByteBuffer noise = ByteBuffer.allocate((int) Math.min(STEP_BYTES, targetBytes - size));
+        SplittableRandom random = new SplittableRandom(size);
+        // Random.nextBytes stores each byte separately, which is slow while the node starts.
+        while (noise.remaining() >= Long.BYTES) {
+            noise.putLong(random.nextLong());
+        }
         try (DiskFile out = disk.exists(file) ? disk.open(file) : disk.create(file)) {
-            out.writeFully(ByteBuffer.wrap(noise), size);
+            out.writeFully(noise.rewind(), size);
         }
     }
 }
