@@ -15,15 +15,6 @@ final class Keytool {
     private static final List<String> JVM =
             List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Xmx64m", "-J-Duser.language=en");
 
-    /**
-     * The least password stretching that RFC 8018 recommends. The keystores' password has 128 random bits, so more
-     * would only slow down each run.
-     */
-    private static final List<String> STRETCHING = List.of(
-            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1000",
-            "-J-Dkeystore.pkcs12.certPbeIterationCount=1000",
-            "-J-Dkeystore.pkcs12.macIterationCount=1000");
-
     private Keytool() {}
 
     /** Runs one keytool process for each argument list, in parallel, and waits for all of them. */
@@ -40,7 +31,6 @@ final class Keytool {
             List<String> command = new ArrayList<>(List.of(keytool.toString()));
             command.addAll(arguments);
             command.addAll(JVM);
-            command.addAll(STRETCHING);
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             // Close stdin, so that keytool fails instead of waiting for input at a prompt.
