@@ -3,6 +3,8 @@ package io.mq.grpc.transport;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import io.netty.util.NetUtil;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -23,6 +25,11 @@ public final class ListenAddresses {
      * omitting any that this host lacks. Both are used because a client may resolve {@code localhost} to either.
      */
     public static List<InetSocketAddress> of(Configuration configuration) {
+        // Payara Micro prefers IPv4 only after the JDK has found IPv6, so the JDK lists addresses that Netty refuses.
+        return of(configuration, NetUtil.isIpV4StackPreferred());
+    }
+
+    static List<InetSocketAddress> of(Configuration configuration, boolean isIpv4Only) {
         HostAndPort address = configuration.get(NodeSettings.ADDR);
         if (configuration.isGiven(NodeSettings.ADDR)) {
             return List.of(address.toSocketAddress());
@@ -30,6 +37,7 @@ public final class ListenAddresses {
         List<InetSocketAddress> present = Stream.of(address, new HostAndPort(LOOPBACK_IPV4, address.port()))
                 .filter(candidate -> hostHas(candidate.host()))
                 .map(HostAndPort::toSocketAddress)
+                .filter(candidate -> !isIpv4Only || candidate.getAddress() instanceof Inet4Address)
                 .toList();
         return present.isEmpty() ? List.of(address.toSocketAddress()) : present;
     }
