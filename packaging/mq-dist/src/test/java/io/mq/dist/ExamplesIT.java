@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExamplesIT {
     private static final String SPRING_BOOT_3 = "3.5.16";
 
-    /** The build downloads libraries, and runs the tests of four projects. */
+    /** The build downloads libraries, and runs the tests of seven projects. */
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
     /** Builds all projects in one Maven process. They do not inherit from it. */
@@ -120,7 +120,9 @@ class ExamplesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"isolation", "java", "spring-boot", "spring-jms"})
+    @ValueSource(
+            strings = {"debezium", "isolation", "jakarta-ee", "java", "message-driven-bean", "spring-boot", "spring-jms"
+            })
     void buildHasRunTheTestsWithAnEmbeddedBroker(String project) throws IOException {
         assertThat(shell.run("cat %s/target/surefire-reports/*Test.txt".formatted(project)))
                 .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
