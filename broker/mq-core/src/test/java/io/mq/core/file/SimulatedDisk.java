@@ -15,12 +15,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * An in-memory disk that tracks which data has been fsynced. {@link #afterPowerCut} returns the disk as it would be
@@ -82,10 +84,10 @@ public final class SimulatedDisk implements Disk {
     /** A change to a directory entry. A null inode means that the entry was removed. */
     private record NameChange(Path name, Inode inode) {}
 
-    private final Map<Path, Inode> names = new TreeMap<>();
+    private final NavigableMap<Path, Inode> names = new TreeMap<>();
     private final Map<Path, Inode> durableNames = new TreeMap<>();
     private final Map<Path, List<NameChange>> pendingNames = new HashMap<>();
-    private final Set<Path> directories = new HashSet<>();
+    private final NavigableSet<Path> directories = new TreeSet<>();
     private final Set<Path> locks = new HashSet<>();
 
     private Hook hook = (operation, path) -> {};
@@ -289,11 +291,19 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized List<Path> list(Path directory) {
-        return Stream.concat(names.keySet().stream(), directories.stream())
-                .filter(path -> path.startsWith(directory) && path.getNameCount() == directory.getNameCount() + 1)
-                .distinct()
-                .sorted()
-                .toList();
+        Set<Path> children = new TreeSet<>();
+        for (NavigableSet<Path> paths : List.of(names.navigableKeySet(), directories)) {
+            // Paths are sorted by their text, so those that begin like the directory follow it.
+            for (Path path : paths.tailSet(directory, false)) {
+                if (!path.toString().startsWith(directory.toString())) {
+                    break;
+                }
+                if (path.getNameCount() == directory.getNameCount() + 1 && path.startsWith(directory)) {
+                    children.add(path);
+                }
+            }
+        }
+        return List.copyOf(children);
     }
 
     /**
@@ -301,8 +311,9 @@ public final class SimulatedDisk implements Disk {
      */
     @Override
     public synchronized void createDirectories(Path directory) {
-        for (Path each = directory; each != null; each = each.getParent()) {
-            directories.add(each);
+        Path each = directory;
+        while (each != null && directories.add(each)) {
+            each = each.getParent();
         }
     }
 
