@@ -14,6 +14,7 @@ read -r command
 kill -9 $$
 `;
 
+/** @param {import('node:test').TestContext} t */
 function start(t) {
   const home = mkdtempSync(join(tmpdir(), 'java-'));
   t.after(() => rmSync(home, { recursive: true }));
