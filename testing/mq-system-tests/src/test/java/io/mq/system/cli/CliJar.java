@@ -20,7 +20,7 @@ public final class CliJar {
 
     private CliJar() {}
 
-    /** Returns a shell command that passes on the script's arguments, and the JVM options in {@code $JVM}. */
+    /** Returns a shell command that forwards the script's arguments, and the JVM options in {@code $JVM}. */
     public static String command() throws IOException {
         if (ARCHIVE.toFile().lastModified() < JAR.toFile().lastModified()) {
             Process process = new ProcessBuilder(
