@@ -8,6 +8,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LargeBatches;
 import io.mq.core.read.OffsetRecord;
@@ -211,15 +212,25 @@ public final class LagScanner {
             return gap;
         }
         long offset = gap.toExclusive;
-        if (log.tier().findEvicted(offset).isPresent()) {
-            // Statistics do not justify a download. Without a filter, the group most likely receives the message.
-            return endingAt(gap, offset, gap.filter.isAll());
+        // Statistics do not justify a download, but delete_settled waits for the scan of a group with a filter.
+        boolean mayDownload = !gap.isClosed
+                && !gap.filter.isAll()
+                && topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false);
+        if (log.tier()
+                .findEvicted(offset)
+                .filter(segment -> !mayDownload || log.tier().isLost(segment))
+                .isPresent()) {
+            // Without a filter, the group most likely receives the message.
+            return endingAt(gap, offset, gap.isClosed || gap.filter.isAll());
         }
         DeliveryFilter filter =
                 new DeliveryFilter(topic, gap.filter, context.clock().millis());
         try {
             ReadResult<LogSlice> read =
                     context.readers().of(partition, log).read(offset, READ_BYTES, LargeBatches.SPLIT);
+            if (read.isDownloading()) {
+                hasPendingGaps = true;
+            }
             if (!(read instanceof ReadResult.Found<LogSlice> found)) {
                 // A damaged message counts as lag, and delivery reports it.
                 return read.isDamaged() ? endingAt(gap, offset, true) : gap;

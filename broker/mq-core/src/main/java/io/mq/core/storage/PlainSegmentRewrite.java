@@ -39,6 +39,11 @@ public final class PlainSegmentRewrite implements Closeable {
         return bytes;
     }
 
+    /** Returns whether the segment with an offset was complete at the last checkpoint, as a rewrite requires. */
+    public static boolean isCheckpointed(SegmentLog log, long offset) {
+        return log.isComplete(log.segmentFor(offset));
+    }
+
     /** An unreadable segment counts as unencrypted, because that cannot be ruled out. */
     private static boolean isPlain(SegmentLog log, LogSegment segment) {
         try {
@@ -58,8 +63,15 @@ public final class PlainSegmentRewrite implements Closeable {
      */
     public static Optional<PlainSegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> transform)
             throws IOException {
+        return ofOldestPlain(log, 0, transform);
+    }
+
+    /** Like {@link #ofOldestPlain(SegmentLog, UnaryOperator)}, but ignores the segments that begin before an offset. */
+    public static Optional<PlainSegmentRewrite> ofOldestPlain(
+            SegmentLog log, long fromInclusive, UnaryOperator<RecordBatch> transform) throws IOException {
         for (LogSegment segment : log.segments()) {
-            if (log.isComplete(segment)
+            if (segment.baseOffset() >= fromInclusive
+                    && log.isComplete(segment)
                     && isPlain(log, segment)
                     && !log.damage().awaitsRepair(segment.baseOffset())) {
                 return Optional.of(new PlainSegmentRewrite(log, segment, transform));

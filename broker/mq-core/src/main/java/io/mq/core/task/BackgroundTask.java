@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>The task has a {@linkplain #problem problem} if an attempt hangs, or if an item fails twice in a row. A routine
  * failure, such as a leader change, must last for a minute. The problem ends when the item succeeds, or when the task
- * no longer attempts it.
+ * no longer attempts it. Work that is {@linkplain #skipped skipped} in every run for too long is a problem too.
  *
  * <p>Thread-safe.
  */
@@ -55,9 +55,15 @@ public final class BackgroundTask {
 
     private record Failure(String cause, long firstNanos, long lastNanos, long lastRun, boolean isProblem) {}
 
+    /** @param isRepeated whether the current run has skipped the item too */
+    private record Skip(long position, long firstNanos, Optional<String> problem, boolean isRepeated) {}
+
     private final String consequence;
     private final LongSupplier nanoClock;
     private final Map<Object, Failure> failures = new LinkedHashMap<>();
+
+    /** Apart from the failures, so that ordinary waits cannot crowd those out. */
+    private final Map<Object, Skip> skips = new LinkedHashMap<>();
 
     /** For each unfinished attempt, when it started or last made progress. */
     private final Map<Object, Long> runningNanos = new LinkedHashMap<>();
@@ -102,7 +108,10 @@ public final class BackgroundTask {
             runs++;
         }
         try {
-            return attempt(RUN, action);
+            return attempt(RUN, () -> {
+                action.run();
+                endRun();
+            });
         } catch (Error e) {
             // The scheduler silently cancels all later runs.
             failed(RUN, e);
@@ -158,13 +167,54 @@ public final class BackgroundTask {
     public synchronized void succeeded(Object item) {
         finished(item);
         failures.remove(item);
-        if (isLogged && failures.isEmpty()) {
+        logIfResolved();
+    }
+
+    private void logIfResolved() {
+        if (isLogged && failures.isEmpty() && skipProblems().isEmpty()) {
             isLogged = false;
             LOG.log(Level.INFO, "Resolved: {0}", consequence);
         }
     }
 
-    /** Records that an item could not advance although nothing was thrown. Call it on every attempt. */
+    /**
+     * Records that this run has left out work that is due. Call it wherever a task waits for something that may never
+     * happen. The wait starts over when the position changes, or when a run ends without this call.
+     *
+     * @param position any number that changes when the item advances, such as an offset
+     * @param waitMax longer than any ordinary wait for this cause
+     * @param cause what the work waits for, and what the operator can do
+     */
+    public synchronized void skipped(Object item, long position, Duration waitMax, String cause) {
+        Skip last = skips.get(item);
+        if (last == null && skips.size() >= ITEMS_MAX) {
+            return;
+        }
+        long now = nanoClock.getAsLong();
+        long first = last != null && last.position == position ? last.firstNanos : now;
+        Optional<String> problem =
+                now - first >= waitMax.toNanos() ? Optional.of(describe(item, cause)) : Optional.empty();
+        skips.put(item, new Skip(position, first, problem, true));
+        if (problem.isPresent() && tryStartLogInterval(Skip.class, now)) {
+            isLogged = true;
+            LOG.log(Level.WARNING, problem.get());
+        }
+    }
+
+    /** Forgets the items that this run has not {@linkplain #skipped skipped}. {@link #repeat} calls this itself. */
+    public synchronized void endRun() {
+        if (!skips.isEmpty()) {
+            skips.values().removeIf(skip -> !skip.isRepeated);
+            skips.replaceAll((item, skip) -> new Skip(skip.position, skip.firstNanos, skip.problem, false));
+            logIfResolved();
+        }
+    }
+
+    private List<String> skipProblems() {
+        return skips.values().stream().flatMap(skip -> skip.problem.stream()).toList();
+    }
+
+    /** Records a failure for which nothing was thrown. Call it on every attempt. */
     public void blocked(Object item, String cause) {
         failed(item, new IOException(cause));
     }
@@ -183,7 +233,7 @@ public final class BackgroundTask {
         if (last != null || failures.size() < ITEMS_MAX) {
             failures.put(item, new Failure(text, first, now, runs, isProblem));
         }
-        if ((isProblem || !isRoutine) && !isStopping.getAsBoolean() && tryStartLogInterval(cause, now)) {
+        if ((isProblem || !isRoutine) && !isStopping.getAsBoolean() && tryStartLogInterval(cause.getClass(), now)) {
             isLogged = true;
             LOG.log(Level.WARNING, describe(item, text), isExpected ? null : cause);
         } else {
@@ -192,12 +242,12 @@ public final class BackgroundTask {
     }
 
     /** Each type of failure has its own interval, so that a repeated failure does not hide a new one. */
-    private boolean tryStartLogInterval(Throwable cause, long now) {
-        Long last = loggedNanos.get(cause.getClass());
+    private boolean tryStartLogInterval(Class<?> type, long now) {
+        Long last = loggedNanos.get(type);
         if (last != null && now - last < LOG_INTERVAL.toNanos()) {
             return false;
         }
-        loggedNanos.put(cause.getClass(), now);
+        loggedNanos.put(type, now);
         return true;
     }
 
@@ -222,13 +272,20 @@ public final class BackgroundTask {
     public synchronized Optional<String> problem() {
         long now = nanoClock.getAsLong();
         failures.entrySet().removeIf(entry -> isAbandoned(entry.getKey(), entry.getValue(), now));
-        List<Map.Entry<Object, Failure>> lasting = failures.entrySet().stream()
+        List<String> lasting = failures.entrySet().stream()
                 .filter(entry -> entry.getValue().isProblem)
+                .map(entry -> describe(entry.getKey(), entry.getValue().cause))
                 .toList();
-        if (!lasting.isEmpty()) {
-            String others = lasting.size() == 1 ? "" : " (and %d more)".formatted(lasting.size() - 1);
-            return Optional.of(describe(lasting.get(0).getKey(), lasting.get(0).getValue().cause) + others);
-        }
+        return summarize(lasting).or(() -> findHanging(now)).or(() -> summarize(skipProblems()));
+    }
+
+    private static Optional<String> summarize(List<String> problems) {
+        return problems.stream()
+                .findFirst()
+                .map(first -> problems.size() == 1 ? first : "%s (and %d more)".formatted(first, problems.size() - 1));
+    }
+
+    private Optional<String> findHanging(long now) {
         return runningNanos.entrySet().stream()
                 .filter(entry -> now - entry.getValue() >= SILENCE_MAX.toNanos())
                 .reduce((outer, inner) -> inner)

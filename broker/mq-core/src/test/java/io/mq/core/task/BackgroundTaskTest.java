@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.error.BrokerException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -124,5 +125,58 @@ class BackgroundTaskTest {
         });
 
         assertThat(warnings).hasSize(6);
+    }
+
+    private void runWithSkip(long position) {
+        task.run(() -> task.attempt("item", () -> task.skipped("item", position, Duration.ofSeconds(100), "waits")));
+    }
+
+    @Test
+    void repeatedSkipShowsAfterItsWaitUntilARunGoesWithoutIt() {
+        List<String> warnings = warningsOf(() -> {
+            for (; seconds < 150; seconds++) {
+                runWithSkip(7);
+                assertThat(task.problem().isPresent()).isEqualTo(seconds >= 100);
+            }
+        });
+        assertThat(warnings).containsExactly("stuck: item: waits");
+        seconds += 3600;
+        assertThat(task.problem()).contains("stuck: item: waits");
+
+        task.run(() -> {});
+        assertThat(task.problem()).isEmpty();
+        runWithSkip(7);
+        assertThat(task.problem()).isEmpty();
+    }
+
+    @Test
+    void itemThatAdvancesBetweenSkipsNeverShows() {
+        for (; seconds < 1000; seconds++) {
+            runWithSkip(seconds / 99);
+            assertThat(task.problem()).isEmpty();
+        }
+    }
+
+    @Test
+    void failedRunDoesNotRestartTheWait() {
+        runWithSkip(7);
+        task.run(() -> {
+            throw BrokerException.notLeading("no leader");
+        });
+        seconds += 100;
+        runWithSkip(7);
+        assertThat(task.problem()).isPresent();
+    }
+
+    @Test
+    void skipsAreBoundedAndHideNoFailure() {
+        for (int item = 0; item < 5000; item++) {
+            task.skipped(item, 0, Duration.ZERO, "waits");
+        }
+        assertThat(task.problem()).contains("stuck: 0: waits (and 999 more)");
+
+        task.blocked("bad", "damaged");
+        task.blocked("bad", "damaged");
+        assertThat(task.problem()).contains("stuck: bad: damaged");
     }
 }

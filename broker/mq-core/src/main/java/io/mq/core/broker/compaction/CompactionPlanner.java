@@ -27,6 +27,9 @@ import java.util.stream.IntStream;
  */
 final class CompactionPlanner {
 
+    /** A replica's pass over a large partition can take hours. */
+    private static final Duration REPLICA_WAIT_MAX = Duration.ofDays(1);
+
     private record Item(String log, String step) {
         @Override
         public String toString() {
@@ -39,6 +42,7 @@ final class CompactionPlanner {
     private final Supplier<Optional<List<Map<PartitionId, Long>>>> otherReplicas;
     private final InstantSource clock;
     private final BackgroundTask task;
+    private final BackgroundTask tombstones;
 
     /** @param otherReplicas fetches the clean points of all other replicas; empty unless each has answered */
     CompactionPlanner(
@@ -50,6 +54,7 @@ final class CompactionPlanner {
         this.otherReplicas = otherReplicas;
         this.clock = clock;
         this.task = shards.tasks().add("compaction cannot begin");
+        this.tombstones = shards.tasks().add("compaction cannot remove tombstones");
     }
 
     void startOn(ScheduledExecutorService scheduler, Duration interval) {
@@ -69,6 +74,7 @@ final class CompactionPlanner {
         }
         led.forEach(log -> task.attempt(new Item(log.toString(), "check"), () -> raiseLimit(log)));
         advanceHorizons(led);
+        tombstones.endRun();
     }
 
     private void raiseLimit(CleanedLog log) throws IOException {
@@ -135,17 +141,32 @@ final class CompactionPlanner {
         if (due.isEmpty()) {
             return;
         }
-        otherReplicas.get().ifPresent(reports -> {
-            for (CleanedLog log : due) {
-                long lowest = reports.stream()
-                        .mapToLong(report -> report.getOrDefault(log.id(), 0L))
-                        .reduce(log.cleanPoint(), Math::min);
-                long now = clock.millis();
-                if (changes(log, lowest, now)) {
-                    submit(log, new AdvanceHorizonCommand(log.id(), lowest, now));
-                }
+        Optional<List<Map<PartitionId, Long>>> reports = otherReplicas.get();
+        for (CleanedLog log : due) {
+            if (reports.isEmpty()) {
+                skipped(log, "a node does not answer; find it with 'mq cluster describe', and start or remove it");
+            } else {
+                advanceHorizon(log, reports.get());
             }
-        });
+        }
+    }
+
+    private void advanceHorizon(CleanedLog log, List<Map<PartitionId, Long>> reports) {
+        long lowest = reports.stream()
+                .mapToLong(report -> report.getOrDefault(log.id(), 0L))
+                .reduce(log.cleanPoint(), Math::min);
+        long now = clock.millis();
+        if (changes(log, lowest, now)) {
+            submit(log, new AdvanceHorizonCommand(log.id(), lowest, now));
+        } else {
+            skipped(
+                    log,
+                    "another node has not compacted it; check the health and mq.storage.compaction-bytes-per-second of every node");
+        }
+    }
+
+    private void skipped(CleanedLog log, String cause) {
+        tombstones.skipped(log.toString(), log.state().horizon(), REPLICA_WAIT_MAX, cause);
     }
 
     private static boolean changes(CleanedLog log, long cleanPoint, long now) {

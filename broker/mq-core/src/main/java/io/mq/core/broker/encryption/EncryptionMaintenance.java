@@ -18,6 +18,7 @@ import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,9 @@ public final class EncryptionMaintenance {
 
     /** The maximum number of prepared transactions that are encrypted at a time, for the same reason. */
     private static final int TRANSACTIONS_MAX = 16;
+
+    /** Longer than the rolling restart that gives every node a new master key. */
+    private static final Duration ROTATION_WAIT_MAX = Duration.ofHours(1);
 
     private final Shards shards;
     private final Keyring keyring;
@@ -112,7 +116,17 @@ public final class EncryptionMaintenance {
                     encryptPrepared(shard);
                 });
             }
+            // Followers report this too, because the leader may be the node that lacks the key.
+            if (shard.state().keys().masterKeyId().isPresent() && !uses(shard, wanted.get())) {
+                task.skipped(
+                        "shard " + shard.number(),
+                        wanted.get(),
+                        ROTATION_WAIT_MAX,
+                        "it does not use master key %s yet; start every node with the same keys in the same order, and remove the nodes that are gone"
+                                .formatted(Keyring.name(wanted.get())));
+            }
         }
+        task.endRun();
     }
 
     /**

@@ -6,11 +6,14 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
+import io.mq.core.storage.LogTier;
 import io.mq.core.storage.PlainSegmentRewrite;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.segment.SegmentGoneException;
 import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +33,21 @@ final class SegmentEncryptor {
 
     private static final long UNKNOWN = -1;
 
+    /** The leader creates a key when its own encryption reaches the topic, and a large backup takes hours. */
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    private record Target(Shard shard, Topic topic, PartitionId id, SegmentLog log) {
+        /** Returns false if the topic has been deleted, or a Raft snapshot has replaced the log. */
+        boolean isCurrent() {
+            return shard.state().logs().find(id).equals(Optional.of(log));
+        }
+
+        @Override
+        public String toString() {
+            return "topic '%s', partition %s".formatted(topic.name(), id.name());
+        }
+    }
+
     private final Shards shards;
     private final Keyring keyring;
     private final BatchEncryptor keys;
@@ -37,6 +55,9 @@ final class SegmentEncryptor {
     private final BackgroundTask task;
 
     private volatile long plainBytes = UNKNOWN;
+
+    /** The index of the last log that was examined for an upload. */
+    private int turn;
 
     SegmentEncryptor(Shards shards, Keyring keyring, BatchEncryptor keys) {
         this.shards = shards;
@@ -51,60 +72,115 @@ final class SegmentEncryptor {
         return known == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(known);
     }
 
-    /** Encrypts whole segments until about {@code bytesMax} bytes have been processed. */
+    /**
+     * Encrypts whole segments until about {@code bytesMax} bytes have been processed. The segments that await their
+     * upload come first, and one of them is encrypted even without a budget, because the disk would otherwise fill up.
+     */
     void advance(long bytesMax, BooleanSupplier isStopping) {
-        long budget = bytesMax;
-        long plain = 0;
+        List<Target> targets = targets();
+        long done = encryptForUpload(targets, Math.max(1, bytesMax), isStopping);
+        if (bytesMax > 0) {
+            encryptOldest(targets, bytesMax - done, isStopping);
+        }
+        task.endRun();
+    }
+
+    private List<Target> targets() {
+        List<Target> targets = new ArrayList<>();
         for (Shard shard : shards.all()) {
-            if (shard.state().keys().masterKeyId().isEmpty()) {
+            if (shard.state().keys().masterKeyId().isPresent()) {
+                for (Topic topic : shard.state().catalog().topics()) {
+                    topic.logs()
+                            .forEach(id -> shard.state()
+                                    .logs()
+                                    .find(id)
+                                    .ifPresent(log -> targets.add(new Target(shard, topic, id, log))));
+                }
+            }
+        }
+        return targets;
+    }
+
+    /** The logs take turns, so that one long backlog does not stop the uploads of the others. */
+    private long encryptForUpload(List<Target> targets, long bytesMax, BooleanSupplier isStopping) {
+        long done = 0;
+        for (int i = 0; i < targets.size() && done < bytesMax; i++) {
+            turn = (turn + 1) % targets.size();
+            Target target = targets.get(turn);
+            Optional<LogTier.Pending> awaited = findAwaitingUpload(target);
+            if (awaited.isEmpty()) {
                 continue;
             }
-            // A file cannot be replaced while a snapshot is open, so a rewrite would be wasted.
-            boolean isAllowed = !shard.data().checkpointer().hasOpenSnapshots();
-            for (PartitionId partition : partitions(shard)) {
-                Optional<SegmentLog> log = shard.state().logs().find(partition);
-                if (log.isEmpty()) {
-                    continue;
-                }
-                long bytes = PlainSegmentRewrite.plainBytes(log.get());
-                if (bytes > 0 && budget > 0 && isAllowed && !isStopping.getAsBoolean()) {
-                    budget -= tryEncrypt(shard, partition, log.get(), isStopping);
-                    bytes = PlainSegmentRewrite.plainBytes(log.get());
-                }
-                plain += bytes;
+            if (PlainSegmentRewrite.isCheckpointed(target.log, awaited.get().baseOffset())) {
+                done += tryEncrypt(target, awaited.get().baseOffset(), isStopping);
+            } else {
+                target.shard.data().checkpointer().requestCheckpoint();
             }
+        }
+        return done;
+    }
+
+    private static Optional<LogTier.Pending> findAwaitingUpload(Target target) {
+        if (!target.isCurrent()
+                || target.id.isSide()
+                || target.topic.config().localRetention().isEmpty()) {
+            return Optional.empty();
+        }
+        LogTier tier = target.log.tier();
+        return tier.pending().stream().filter(tier::isPlain).findFirst();
+    }
+
+    private void encryptOldest(List<Target> targets, long bytesMax, BooleanSupplier isStopping) {
+        long budget = bytesMax;
+        long plain = 0;
+        for (Target target : targets) {
+            if (!target.isCurrent()) {
+                continue;
+            }
+            long bytes = PlainSegmentRewrite.plainBytes(target.log);
+            if (bytes > 0 && budget > 0) {
+                long before = bytes;
+                budget -= tryEncrypt(target, 0, isStopping);
+                bytes = PlainSegmentRewrite.plainBytes(target.log);
+                if (bytes == before) {
+                    task.skipped(target.toString(), bytes, WAIT_MAX, whySkipped(target));
+                }
+            }
+            plain += bytes;
         }
         plainBytes = plain;
     }
 
+    private static String whySkipped(Target target) {
+        boolean lacksKey =
+                target.shard.state().keys().ofTopic(target.topic.id()).isEmpty();
+        return lacksKey && !target.shard.data().checkpointer().hasOpenSnapshots()
+                ? "the shard's leader has not created the topic's key; publish a message to this partition"
+                : "its files are in use by snapshots, or damaged; raise mq.snapshot.interval or mq.snapshot.bytes-per-second, and resolve any reported damage";
+    }
+
     /** A failure must not stop the other logs. A damaged segment fails only once, and then awaits its repair. */
-    private long tryEncrypt(Shard shard, PartitionId partition, SegmentLog log, BooleanSupplier isStopping) {
-        String topic = shard.state()
-                .catalog()
-                .find(partition.topicId())
-                .map(Topic::name)
-                .orElse("");
+    private long tryEncrypt(Target target, long fromInclusive, BooleanSupplier isStopping) {
+        // A file cannot be replaced while a snapshot is open, so a rewrite would be wasted.
+        if (isStopping.getAsBoolean() || target.shard.data().checkpointer().hasOpenSnapshots()) {
+            return 0;
+        }
         AtomicLong bytes = new AtomicLong();
-        task.attempt(
-                "topic '%s', partition %s".formatted(topic, partition.name()),
-                () -> bytes.set(encrypt(shard, partition, log, isStopping)));
+        task.attempt(target.toString(), () -> bytes.set(encrypt(target, fromInclusive, isStopping)));
         return bytes.get();
     }
 
-    private static List<PartitionId> partitions(Shard shard) {
-        return shard.state().catalog().topics().stream().flatMap(Topic::logs).toList();
-    }
-
-    /** Encrypts the log's oldest plaintext segment, and returns the number of bytes processed. */
-    private long encrypt(Shard shard, PartitionId partition, SegmentLog log, BooleanSupplier isStopping)
-            throws IOException {
+    /** Encrypts the oldest plaintext segment from an offset on, and returns the number of bytes processed. */
+    private long encrypt(Target target, long fromInclusive, BooleanSupplier isStopping) throws IOException {
+        Shard shard = target.shard;
+        PartitionId partition = target.id;
         Optional<TopicKey> key = keys.keyOf(shard, partition.topicId());
         if (key.isEmpty()) {
             return 0;
         }
         LogEncryption encryption = new LogEncryption(keyring, shard.state().keys(), partition);
-        Optional<PlainSegmentRewrite> begun =
-                PlainSegmentRewrite.ofOldestPlain(log, batch -> encryption.encrypt(batch, key.get()));
+        Optional<PlainSegmentRewrite> begun = PlainSegmentRewrite.ofOldestPlain(
+                target.log, fromInclusive, batch -> encryption.encrypt(batch, key.get()));
         if (begun.isEmpty()) {
             return 0;
         }

@@ -210,13 +210,11 @@ public final class BrokerMaintenance {
         repeat(scheduler, "stall check", TICK, subscriptions::endStalled);
         repeat(scheduler, "check for members that did not rejoin", TICK, subscriptions::endWaits);
         repeat(scheduler, "rate sampling", SECOND, this::sampleRates);
-        if (schedule.encryptionBytesPerSecond > 0) {
-            repeat(
-                    scheduler,
-                    "encryption of older messages",
-                    SECOND,
-                    () -> encryption.encryptStored(schedule.encryptionBytesPerSecond, scheduler::isShutdown));
-        }
+        repeat(
+                scheduler,
+                "encryption of older messages",
+                SECOND,
+                () -> encryption.encryptStored(schedule.encryptionBytesPerSecond, scheduler::isShutdown));
         if (schedule.scrubBytesPerSecond > 0) {
             repeat(scheduler, "scrub", SECOND, this::scrub);
         }

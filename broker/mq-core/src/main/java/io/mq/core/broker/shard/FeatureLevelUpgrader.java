@@ -22,6 +22,9 @@ public final class FeatureLevelUpgrader {
 
     private static final Logger LOG = System.getLogger(FeatureLevelUpgrader.class.getName());
 
+    /** Long enough to try a new version on one node first. */
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
     private final Shards shards;
     private final BackgroundTask task;
     private final IntPredicate isSupportedByAll;
@@ -56,10 +59,18 @@ public final class FeatureLevelUpgrader {
      */
     public void step() {
         for (Shard shard : shards.all()) {
-            boolean isDue = shard.state().level().level() < FeatureLevels.NEWEST
-                    && shard.leadership().isLeading()
-                    && isSupportedByAll.test(FeatureLevels.NEWEST);
-            if (!isDue) {
+            int level = shard.state().level().level();
+            boolean isBehind = level < FeatureLevels.NEWEST;
+            boolean isSupported = isBehind && isSupportedByAll.test(FeatureLevels.NEWEST);
+            if (isBehind && !isSupported) {
+                // Followers report this too, because the leader may be the node with the older version.
+                task.skipped(
+                        "shard " + shard.number(),
+                        level,
+                        WAIT_MAX,
+                        "a node is absent or runs an older version; find it with 'mq cluster describe', and start, upgrade or remove it");
+            }
+            if (!isSupported || !shard.leadership().isLeading()) {
                 supportedSince.remove(shard.number());
                 continue;
             }
@@ -72,6 +83,7 @@ public final class FeatureLevelUpgrader {
                 task.start("shard " + shard.number(), () -> raise(shard));
             }
         }
+        task.endRun();
     }
 
     /**

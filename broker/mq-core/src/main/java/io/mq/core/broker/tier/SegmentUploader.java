@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
@@ -57,6 +58,9 @@ final class SegmentUploader {
      * The limit per log and run, so that one long backlog does not delay the newly completed segments of other logs.
      */
     private static final int SEGMENTS_PER_RUN_MAX = 64;
+
+    /** Longer than a checkpoint and the encryption of a segment, but short, because the disk fills in the meantime. */
+    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
     private final Shards shards;
     private final TierStore store;
@@ -98,8 +102,13 @@ final class SegmentUploader {
         List<TieredLog> logs = TieredLog.all(shards);
         // A failure of the store ends the run, so a log whose uploads always fail must not always come first.
         Collections.rotate(logs, runs++);
+        List<Map.Entry<TieredLog, Pending>> oldest = new ArrayList<>();
         for (TieredLog log : logs) {
-            List<Pending> pending = mayUpload(log) ? log.tier().pending() : List.of();
+            List<Pending> pending =
+                    log.shard().leadership().isLeading() ? log.tier().pending() : List.of();
+            if (!pending.isEmpty()) {
+                oldest.add(Map.entry(log, pending.get(0)));
+            }
             Damage known = damaged.get(log.tier());
             if (known == null
                     || !pending.contains(known.segment)
@@ -113,6 +122,27 @@ final class SegmentUploader {
                     Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
         }
         upload(turns);
+        oldest.forEach(due -> reportIfSkipped(due.getKey(), due.getValue()));
+    }
+
+    /** Judges by the result, so that no way of leaving out a segment goes unnoticed. */
+    private void reportIfSkipped(TieredLog log, Pending segment) {
+        if (log.isCurrent() && log.tier().end() < segment.endOffset()) {
+            task.skipped(
+                    log.toString(),
+                    segment.baseOffset(),
+                    WAIT_MAX,
+                    "the segment at offset %d %s".formatted(segment.baseOffset(), whySkipped(log, segment)));
+        }
+    }
+
+    private String whySkipped(TieredLog log, Pending segment) {
+        if (!store.hasHistory()) {
+            return "waits for the first contact with the store; check mq.store.url and the health of every node";
+        }
+        return awaitsEncryption(log, segment)
+                ? "must be encrypted first; raise mq.encryption.bytes-per-second, let running snapshots finish, and start every node with the master key"
+                : "is not accepted as the next tiered segment; check the health of every node, or trim the partition past it, which also deletes all earlier messages";
     }
 
     private boolean isRetryDue(Damage damage) {

@@ -80,7 +80,7 @@ public final class ShardDataFixture implements AutoCloseable {
     }
 
     /** Creates a shard on a node that has master keys. */
-    static ShardDataFixture with(Keyring keyring) {
+    public static ShardDataFixture with(Keyring keyring) {
         return open(new SimulatedDisk(), 0, new InMemoryCheckpointStore(), JOURNAL, 64, keyring);
     }
 

@@ -14,7 +14,10 @@ import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
+import io.mq.core.message.GroupChange;
+import io.mq.core.message.GroupRecord;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.queue.Trims;
@@ -30,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -454,5 +458,84 @@ class TieringTest {
 
         eventually(() -> objects().size() == 1);
         assertThat(fixture.fetch("t", 0, 2)).startsWith(published.get(2));
+    }
+
+    @Test
+    void plaintextIsEncryptedForItsUploadEvenIfBackgroundEncryptionIsOff() throws IOException {
+        upload();
+        Path uploaded = localSegments().get(0);
+        byte[] plain = disk.content(uploaded);
+        fixture.set("mq.encryption.master-key", KEYS)
+                .set("mq.encryption.bytes-per-second", "0")
+                .set("mq.checkpoint.interval", "1h")
+                .restart();
+        for (String payload : List.copyOf(published)) {
+            published.add(payload);
+            fixture.publish("t", payload);
+        }
+
+        eventually(() -> objects().size() == 7);
+
+        assertThat(objects().subList(3, 7)).allMatch(key -> key.contains("-e-"));
+        assertThat(disk.content(uploaded)).isEqualTo(plain);
+        assertHealthyAndComplete();
+    }
+
+    @Test
+    void uploadThatKeepsWaitingForEncryptionIsReported() throws IOException {
+        fixture.set("mq.encryption.master-key", KEYS)
+                .set("mq.encryption.bytes-per-second", "0")
+                .restart();
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        store.hook = (method, key) -> {
+            if (method.equals("put") && !key.startsWith("writers/")) {
+                reached.complete(null);
+                released.join();
+            }
+        };
+        try {
+            fixture.broker().snapshots().create(false);
+            eventually(reached::isDone);
+            setLocalRetention(LOCAL_RETENTION);
+            eventually(() -> {
+                fixture.passNanoTime(Duration.ofMinutes(10));
+                return fixture.broker()
+                        .status()
+                        .health()
+                        .problems()
+                        .toString()
+                        .contains("topic 't', partition 0: the segment at offset 0 must be encrypted first");
+            });
+        } finally {
+            released.complete(null);
+        }
+        assertHealthyAndComplete();
+    }
+
+    @Test
+    void deleteSettledPassesEvictedMessagesThatAFilterRejects() throws IOException {
+        uploadAndEvict();
+        fixture.restart();
+        fixture.broker()
+                .groups()
+                .configurer()
+                .alter(
+                        "g",
+                        new GroupChange()
+                                .kind(GroupRecord.Kind.LOG)
+                                .filter("a = 1")
+                                .build(),
+                        List.of("t"))
+                .join();
+        assertThat(fixture.broker().groups().describe("g").partitions().get(0).committed())
+                .hasValue(0);
+
+        fixture.broker()
+                .topics()
+                .alter("t", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+                .join();
+
+        eventually(() -> fixture.broker().topics().describe("t").messages() == 0);
     }
 }
