@@ -63,7 +63,7 @@ public final class Backups {
     }
 
     /**
-     * Restores a backup into a new topic. If the restore fails, the new topic is deleted.
+     * Restores a backup into a new topic. If the restore fails, the new topic and the new groups are deleted.
      *
      * @param head the header returned by {@link BackupFile#check}
      */
@@ -79,6 +79,7 @@ public final class Backups {
         }
         SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
         long total = head.number("messages");
+        List<String> newGroups = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         try (Progress progress = new Progress(shell, "restored")) {
             Json config = head.object("config");
@@ -100,13 +101,15 @@ public final class Backups {
                         groups.count(message.place());
                         progress.show(line - 1, line - 1, total);
                     }));
-            groups.restore(rest, name);
+            groups.restore(rest, name, newGroups::add);
             // Apply the topic settings only after the messages are restored. The settings include a message size limit,
             // which older messages may exceed.
             Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             rest.send("PATCH", topic, Json.of("config", settings.afterRestoring(rest.get(topic), elapsed, groups)));
         } catch (ExitException e) {
-            throw e.withOutcome(undo(topic, name));
+            String outcome = undo(topic, name);
+            newGroups.forEach(this::deleteGroup);
+            throw e.withOutcome(outcome);
         }
         notes.forEach(shell::printStatus);
     }
@@ -120,6 +123,14 @@ public final class Backups {
             rest.send("PATCH", topic, Json.of("config", Json.of("localRetention", localRetention)));
         } catch (ExitException e) {
             shell.printStatus("Restoring without tiered storage: " + e.getMessage());
+        }
+    }
+
+    private void deleteGroup(String name) {
+        try {
+            rest.send("DELETE", Route.of("groups", name), null);
+        } catch (ExitException e) {
+            shell.printStatus("The restored group '%s' could not be deleted: %s".formatted(name, e.getMessage()));
         }
     }
 

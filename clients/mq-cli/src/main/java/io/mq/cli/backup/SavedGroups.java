@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -107,12 +108,15 @@ final class SavedGroups {
     /**
      * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because
      * changing them would also affect the group's other topics.
+     *
+     * @param onCreated receives the name of each group that did not exist
      */
-    void restore(RestClient rest, String topic) {
+    void restore(RestClient rest, String topic, Consumer<String> onCreated) {
         for (Json group : groups) {
             Route route = Route.of("groups", group.text("name"));
             if (rest.find(route).isEmpty()) {
                 rest.send("PUT", route, group.object("settings"));
+                onCreated.accept(group.text("name"));
                 if (group.has("pause")) {
                     restorePause(rest, route, group.object("pause"));
                 }

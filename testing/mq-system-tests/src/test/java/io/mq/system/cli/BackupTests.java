@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,21 @@ abstract class BackupTests extends WithNode {
         assertThat(run("backup restore file NAME").failed(1))
                 .contains("line 3", "partially restored topic", "' was deleted");
         assertThat(run("topic describe NAME").failed(1)).contains("there is no topic");
+    }
+
+    @Test
+    void failedRestoreDeletesOnlyTheGroupsThatItCreated() throws IOException {
+        run("group create NAME-old --queue").ok();
+        List<Json> groups = Stream.of(name + "-old", name + "-new", "not valid")
+                .map(group -> Json.of("name", group).with("settings", Json.of("ackMode", "QUEUE")))
+                .toList();
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
+            out.write((Json.of("mqBackup", 1).with("partitions", 1).with("groups", groups) + "\n").getBytes(UTF_8));
+        }
+
+        assertThat(run("backup restore file NAME").failed(1)).contains("consumer_group", "' was deleted");
+        run("group describe NAME-old").ok();
+        assertThat(run("group describe NAME-new").failed(1)).contains("-new");
     }
 
     @Test
