@@ -12,6 +12,8 @@ import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.StorageSettings;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.session.Audit;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
@@ -25,6 +27,7 @@ import io.mq.grpc.transport.GrpcConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -116,6 +119,23 @@ public final class RealBroker {
     public void disconnectClients() {
         var registry = broker.clients().local();
         registry.report().forEach(client -> registry.disconnect(client.info().id()));
+    }
+
+    public void createCompacted(String topic) {
+        broker.topics()
+                .create(
+                        topic,
+                        1,
+                        TopicConfig.DEFAULTS.with(
+                                TopicSetting.CLEANUP_POLICY, io.mq.core.message.CleanupPolicy.COMPACT))
+                .join();
+    }
+
+    /** Returns the names of all topics, and those of all groups. */
+    public List<List<String>> names() {
+        return List.of(
+                broker.topics().list().stream().map(each -> each.topic().name()).toList(),
+                List.copyOf(broker.groups().names()));
     }
 
     public long droppedReplies() {

@@ -170,6 +170,22 @@ class InboundTest extends WithAdapter {
     }
 
     @Test
+    void refusedDeploymentKeepsTheDurableSubscriptionAndItsBacklog() throws Exception {
+        spec.setDestination("news");
+        spec.setDestinationType("jakarta.jms.Topic");
+        spec.setSubscriptionDurability("Durable");
+        adapter.endpointDeactivation(deploy(), spec);
+        send(NEWS, "a");
+        broker.createCompacted("prices");
+
+        spec.setDestination("prices");
+        assertThatThrownBy(this::deploy).hasMessageContaining("compacted");
+
+        spec.setDestination("news");
+        assertThat(deploy().deliveries.take()).isEqualTo("a#1");
+    }
+
+    @Test
     @Tag("slow")
     void beanOutlastsABrokerThatIsDownAtDeploymentAndLater() throws Exception {
         broker.stop();

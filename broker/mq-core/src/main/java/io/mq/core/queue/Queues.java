@@ -167,8 +167,13 @@ public final class Queues {
                         .thenRun(request.permissionCheck())
                         .thenRun(() -> requireClaimedGroup(request.group()))
                         .thenCompose(allowed -> context.host().topic(request.topic()));
-        return found.thenCompose(topic ->
-                context.host().begin(request.group(), topic, request.start()).thenApply(begun -> topic));
+        return found.thenCompose(topic -> {
+            if (context.state().offset(request.group(), topic.partition(0)).isEmpty()) {
+                // A refused consumer must not leave a group behind, which would hold messages back.
+                dispatchers.requireRoom(topic, request.selection().selector());
+            }
+            return context.host().begin(request.group(), topic, request.start()).thenApply(begun -> topic);
+        });
     }
 
     /** Only the claim may create its group, because a consumer would do so without the subscription's selector. */

@@ -1,16 +1,22 @@
 package io.mq.core.session;
 
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.FilterScope;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.TopicScope;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
 import io.mq.core.broker.connection.Requester;
+import io.mq.core.broker.shard.DryRun;
+import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
 import io.mq.core.message.TopicConfig;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,13 +141,36 @@ public final class ConnectionSession {
         }
 
         /** The permission to create a queue's topic includes a new group of the same name, unless a rule denies it. */
+        private boolean isIncludedInTopic(String queue) {
+            return !broker.knowsGroup(queue)
+                    && !authorizer.isDenied(Operation.CONSUME, Kind.GROUP, queue)
+                    && authorizer.allows(Operation.CREATE, Kind.TOPIC, queue);
+        }
+
+        @Override
+        public boolean mayCreateQueue(String name) {
+            return isIncludedInTopic(name)
+                    || (authorizer.allows(Operation.CREATE, Kind.TOPIC, name)
+                            && authorizer.allows(Operation.CONSUME, Kind.TOPIC, name)
+                            && authorizer.allows(Operation.CONSUME, Kind.GROUP, name));
+        }
+
+        @Override
+        public void checkSubscriber(ClaimRequest request, DryRun run) {
+            String group = request.claim().name();
+            broker.queues().dispatchers().requireRoomForStream(group);
+            TopicScope own = authorizer.consumableTopics();
+            if (request.settings().filter().isPresent() && !own.coversEveryTopic()) {
+                AccessEntry scope = new FilterScope(group, own, Instant.EPOCH).toEntry();
+                scope.requireStorable();
+                run.submitToCatalog(new PutAccessEntryCommand(scope, PutAccessEntryCommand.Expected.ANYTHING));
+            }
+        }
+
         @Override
         public <T> CompletableFuture<T> createGroup(
                 String group, GroupSettings.Change settings, String topic, Supplier<CompletableFuture<T>> creation) {
-            if (!group.equals(topic)
-                    || broker.knowsGroup(group)
-                    || authorizer.isDenied(Operation.CONSUME, Kind.GROUP, group)
-                    || !authorizer.allows(Operation.CREATE, Kind.TOPIC, topic)) {
+            if (!group.equals(topic) || !isIncludedInTopic(group)) {
                 requireConsumer(topic, group);
             }
             return session.groupAccess().whenAlterable(group, settings, List.of(topic), creation);

@@ -109,10 +109,13 @@ public final class ClaimOperations {
                         "'%s' already exists for another purpose; delete it or use another name"
                                 .formatted(claim.name()));
             }
-            return done();
-        }
-        if (differs && (present.get().state() != State.INACTIVE || present.get().kind() != claim.kind())) {
+        } else if (differs
+                && (present.get().state() != State.INACTIVE || present.get().kind() != claim.kind())) {
             throw ConnectionRecords.inUse(present.get());
+        }
+        // A release undoes every other kind of claim.
+        if (claim.kind().isDurable() && (differs || present.isEmpty())) {
+            destinations.requireCreatable(requester, request);
         }
         return differs ? unsubscribeNow(requester, claim.name()) : done();
     }

@@ -4,8 +4,10 @@ import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
@@ -98,12 +100,63 @@ public final class Destinations {
                         requireUnclaimed(name);
                     }
                 })
-                .thenCompose(upToDate -> mayCreate && !isTemporary ? createFor(requester, name, destination) : done())
+                .thenCompose(upToDate -> mayCreate && needsGroup ? checkNewQueue(requester, name, queue.get()) : done())
+                .thenCompose(checked -> mayCreate && !isTemporary ? createFor(requester, name, destination) : done())
                 .thenApply(created -> state.requireTopic("name", name))
                 .thenCompose(topic -> {
                     destination.requireMayUse(topic);
                     return needsGroup ? completeQueue(requester, topic, queue.get()) : done();
                 });
+    }
+
+    /** Fails if a new queue's group would be refused, which must not leave the queue's topic behind. */
+    private CompletableFuture<Void> checkNewQueue(Requester requester, String name, GroupSettings.Change settings) {
+        if (state.topic(name).isPresent() || !requester.mayCreateQueue(name)) {
+            return done();
+        }
+        topics.validateCreation(name, 1, TopicConfig.DEFAULTS);
+        // A new cluster raises its feature level when it is first asked for a setting.
+        return topics.supports(TopicSetting.DESTINATION)
+                .thenRun(() -> DryRun.check(shards, run -> {
+                    run.createQueueTopic(name);
+                    checkGroup(name, settingsOf(name, settings), run);
+                }))
+                .thenCompose(fits -> state.hasGroup(name)
+                        ? groups.configurer().requireQueue(name).thenAccept(unchanged -> {})
+                        : done());
+    }
+
+    /** Throws if the claim or the group of a new durable subscription would be refused, even once the old one is gone. */
+    void requireCreatable(Requester requester, ClaimRequest request) {
+        Claim claim = request.claim();
+        String group = claim.name();
+        Topic topic = state.requireTopic(request.topic());
+        CompactionConflicts.requireQueueable(shards, topic);
+        shards.catalog().state().connections().requireOwnId(claim);
+        GroupSettings settings = differs(request)
+                ? GroupSettings.DEFAULTS.asQueue().with(request.settings())
+                : settingsOf(group, request.settings());
+        DryRun.check(shards, run -> {
+            run.submitToCatalog(new PutClaimCommand(claim));
+            requester.checkSubscriber(request, run);
+            run.begin(group, topic);
+            checkGroup(group, settings, run);
+        });
+    }
+
+    /** An existing group keeps its settings. */
+    private GroupSettings settingsOf(String group, GroupSettings.Change ofNewGroup) {
+        return state.hasGroup(group)
+                ? state.settings(group)
+                : GroupSettings.DEFAULTS.asQueue().with(ofNewGroup);
+    }
+
+    private void checkGroup(String group, GroupSettings settings, DryRun run) {
+        groups.requireValidName(group);
+        groups.kafka().members().requireNone(group, "make it a queue group");
+        run.configure(group, settings);
+        // This check comes last, because it may evict an idle group.
+        groups.requireRoomForOffset(group, "");
     }
 
     /** Also succeeds if a concurrent request creates the topic with other settings. */
@@ -182,13 +235,15 @@ public final class Destinations {
         GroupConfigurer.requireDeadLetterName(topic);
         CompactionConflicts.requireQueueable(shards, topic);
         return requester
-                .createGroup(
-                        group,
-                        settings,
-                        topic.name(),
-                        () -> state.hasGroup(group)
-                                ? groups.configurer().requireQueue(group)
-                                : groups.configurer().alter(group, settings))
+                .createGroup(group, settings, topic.name(), () -> {
+                    DryRun.check(shards, run -> {
+                        run.configure(group, settingsOf(group, settings));
+                        run.begin(group, topic);
+                    });
+                    return state.hasGroup(group)
+                            ? groups.configurer().requireQueue(group)
+                            : groups.configurer().alter(group, settings);
+                })
                 .thenCompose(configured -> starter.begin(group, topic, start, stored -> {}));
     }
 

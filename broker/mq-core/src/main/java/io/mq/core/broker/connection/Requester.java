@@ -1,5 +1,6 @@
 package io.mq.core.broker.connection;
 
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.TopicConfig;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,14 @@ import java.util.function.Supplier;
 public interface Requester {
 
     String user();
+
+    /** Returns whether the caller may create both the topic and the group of a queue. */
+    default boolean mayCreateQueue(String name) {
+        return true;
+    }
+
+    /** Throws if the caller could not set a new subscription's selector, or attach a consumer to it. */
+    default void checkSubscriber(ClaimRequest request, DryRun run) {}
 
     /** Creates a topic with one partition, which counts against the caller's quota. */
     CompletableFuture<?> createTopic(String name, TopicConfig config);

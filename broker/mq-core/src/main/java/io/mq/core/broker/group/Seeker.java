@@ -1,6 +1,7 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.broker.compaction.CompactionConflicts;
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.SeekCommand;
@@ -135,6 +136,11 @@ final class Seeker {
         Map<Shard, List<Target>> byShard = targets.stream()
                 .collect(Collectors.groupingBy(
                         target -> shards.of(topic, target.partition().partition())));
+        if (byShard.size() > 1) {
+            DryRun.check(
+                    shards,
+                    run -> byShard.forEach((shard, some) -> run.submit(shard, new SeekCommand(group, now, some))));
+        }
         return sequencer.change(
                 group,
                 () -> byShard.entrySet().stream()

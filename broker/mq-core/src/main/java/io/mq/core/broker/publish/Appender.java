@@ -137,10 +137,7 @@ public final class Appender {
         Instant now = Instant.ofEpochMilli(clock.millis());
         int count = batch.count();
         int size = batch.sizeInBytes();
-        Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
-        if (!delay.isZero()) {
-            queueMemory.requireMemoryToSchedule();
-        }
+        Duration delay = requireDelay(due, now);
         PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
         RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
         Journal journal = shards.of(topic, partition.partition()).journal();
@@ -166,6 +163,20 @@ public final class Appender {
             }
             return published(topic, new Place(log, appended.baseOffset()), now, appended.isDuplicate());
         });
+    }
+
+    private Duration requireDelay(Due due, Instant now) {
+        Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
+        if (!delay.isZero()) {
+            queueMemory.requireMemoryToSchedule();
+        }
+        return delay;
+    }
+
+    /** Makes those checks of {@link #append} that need no topic, for a message that cannot be a duplicate. */
+    void requireAppendable(Due due) {
+        diskSpace.requireSpace();
+        var unused = requireDelay(due, clock.instant());
     }
 
     private Published published(Topic topic, Place first, Instant now, boolean isDuplicate) {

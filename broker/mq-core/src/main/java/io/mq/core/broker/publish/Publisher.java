@@ -12,6 +12,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
@@ -61,6 +62,9 @@ public final class Publisher {
         appender.requireAvailable(request.durability(), request.deduplicationId());
         if (request.isDeadLetter()) {
             requireStorable(topic, request.record());
+            if (topics.find(topic.name() + Names.DEAD_LETTER_SUFFIX).isEmpty()) {
+                appender.requireAppendable(request.due());
+            }
             return topics.createDeadLetterTopic(topic).thenCompose(dlq -> append(dlq, OptionalInt.of(0), request));
         }
         requireWithinLimits(topic, request.record());

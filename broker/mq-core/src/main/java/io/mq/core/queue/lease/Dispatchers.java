@@ -3,6 +3,7 @@ package io.mq.core.queue.lease;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -49,10 +50,7 @@ public final class Dispatchers {
      *     member.
      */
     public synchronized void add(Topic topic, Member member, Consumer<Dispatcher> onRegistered) {
-        if (closeReason != null) {
-            throw closeReason;
-        }
-        config.requireCapacity(members);
+        requireRoom();
         member.reserveMemory(topic);
         Served served = byTopic.computeIfAbsent(topic.id(), id -> new ConcurrentHashMap<>())
                 .computeIfAbsent(
@@ -72,6 +70,29 @@ public final class Dispatchers {
             end(
                     topic,
                     BrokerException.notLeading("topic '%s' is no longer on this node; retry".formatted(topic.name())));
+        }
+    }
+
+    private synchronized void requireRoom() {
+        if (closeReason != null) {
+            throw closeReason;
+        }
+        config.requireCapacity(members);
+    }
+
+    /** Throws if {@link #add} would refuse a member with this selector. */
+    public void requireRoom(Topic topic, Filter selector) {
+        requireRoom();
+        // A long selector is already charged while its request waits.
+        long bytes = Member.selectionBytes(topic, selector) - (selector.isLong() ? selector.heapBytes() : 0);
+        context.memory().reserveSelection(bytes);
+        context.memory().chargeSelections(-bytes);
+    }
+
+    /** Throws if this node serves the group's streams, and would refuse another. */
+    public void requireRoomForStream(String group) {
+        if (context.host().refusalOfStreams(group).isEmpty()) {
+            requireRoom();
         }
     }
 

@@ -70,11 +70,14 @@ public abstract class Member {
 
     /** Reserves the memory for the member's selector, or throws {@code LIMIT_REACHED}. */
     final void reserveMemory(Topic topic) {
-        Filter selector = request.selection().selector();
-        reservedBytes = selector.isAll()
+        reservedBytes = selectionBytes(topic, request.selection().selector());
+        context.memory().reserveSelection(reservedBytes);
+    }
+
+    static long selectionBytes(Topic topic, Filter selector) {
+        return selector.isAll()
                 ? 0
                 : selector.heapBytes() + (long) topic.partitions() * SelectionIndex.emptyHeapBytes(selector);
-        context.memory().reserveSelection(reservedBytes);
     }
 
     final void releaseMemory() {

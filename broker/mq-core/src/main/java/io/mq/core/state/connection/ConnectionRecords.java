@@ -137,16 +137,13 @@ public final class ConnectionRecords implements StatePart {
     }
 
     private boolean acquire(Claim claim) {
-        Claim sameId = byId.get(claim.id());
-        if (claim.equals(sameId)) {
+        if (claim.equals(byId.get(claim.id()))) {
             return false;
         }
         if (claim.isHeld() && findRecord(claim.connection()).isEmpty()) {
             throw lost(claim.connection());
         }
-        if (sameId != null && !sameId.with(claim.state()).equals(claim)) {
-            throw Bounds.invalid("claim_id", "belongs to another claim; choose a new random id for each claim");
-        }
+        requireOwnId(claim);
         Optional<Claim> other = findRival(claim);
         if (other.isPresent() && excludes(other.get(), claim)) {
             throw inUse(other.get());
@@ -154,6 +151,14 @@ public final class ConnectionRecords implements StatePart {
         other.filter(inactive -> !inactive.isHeld()).ifPresent(this::remove);
         put(claim);
         return true;
+    }
+
+    /** Throws if another claim has this claim's id. */
+    public void requireOwnId(Claim claim) {
+        Claim sameId = byId.get(claim.id());
+        if (sameId != null && !sameId.with(claim.state()).equals(claim)) {
+            throw Bounds.invalid("claim_id", "belongs to another claim; choose a new random id for each claim");
+        }
     }
 
     /** No access rule covers client ids, so each user has their own. Otherwise any user could lock out another. */

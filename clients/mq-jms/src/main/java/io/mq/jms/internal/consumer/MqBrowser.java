@@ -35,8 +35,10 @@ public final class MqBrowser implements QueueBrowser {
     public static QueueBrowser open(
             ConnectionScope scope, Queue queue, String selector, BooleanSupplier isSessionClosed) throws JMSException {
         MqBrowser browser = new MqBrowser(scope, MqDestination.from(queue), selector, isSessionClosed);
-        scope.resolver().resolve(browser.queue);
-        if (browser.selector != null) {
+        if (browser.selector == null) {
+            scope.resolver().resolve(browser.queue);
+        } else {
+            scope.resolver().checkReader(browser.queue, browser.queue.brokerName(), browser.selector);
             browser.fetch("");
         }
         return browser;

@@ -7,7 +7,9 @@ import io.mq.jms.internal.client.Option;
 import io.mq.jms.internal.client.Options;
 import io.mq.jms.internal.client.SharedClient;
 import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Queue;
 
 /** Maps destinations to the broker's topics, and creates them on first use. Thread-safe. */
@@ -27,11 +29,18 @@ public final class DestinationResolver {
 
     /** Returns the name of the destination's topic. */
     public String resolve(MqDestination destination) throws JMSException {
+        return resolve(destination, mayCreate(destination));
+    }
+
+    private boolean mayCreate(MqDestination destination) {
+        return options.flag(Option.AUTO_CREATE) && !destination.isTemporary();
+    }
+
+    private String resolve(MqDestination destination, boolean create) throws JMSException {
         String name = destination.brokerName();
         boolean isQueue = destination instanceof Queue;
         if (!shared.known().contains(name, destination)) {
             requireNoConflict(name, isQueue);
-            boolean create = options.flag(Option.AUTO_CREATE) && !destination.isTemporary();
             Destinations destinations = shared.client().destinations();
             String unescaped = destination.toString().split("://", 2)[1];
             int maxAttempts = options.number(Option.MAX_ATTEMPTS);
@@ -42,6 +51,38 @@ public final class DestinationResolver {
             shared.attemptsCheck().start(name, options);
         }
         return name;
+    }
+
+    /**
+     * Has the broker check a reader's selector and permissions if the destination is missing, so that the destination
+     * is not created for a reader that is then refused.
+     *
+     * @param selector empty for all messages
+     */
+    public void checkReader(MqDestination destination, String group, String selector) throws JMSException {
+        if (!mayCreate(destination) || !isMissing(destination)) {
+            return;
+        }
+        try {
+            // A browse changes nothing, and the broker checks its request before it looks for the topic.
+            JmsErrors.await(shared.client()
+                    .admin()
+                    .queue(destination.brokerName(), group)
+                    .browse(Sources.strict(selector), ""));
+        } catch (InvalidSelectorException | JMSSecurityException e) {
+            throw e;
+        } catch (JMSException expected) {
+            // The topic is missing. Any other failure is left to the reader's own calls, which are retried.
+        }
+    }
+
+    private boolean isMissing(MqDestination destination) throws JMSException {
+        try {
+            resolve(destination, false);
+            return false;
+        } catch (InvalidDestinationException e) {
+            return "TOPIC_NOT_FOUND".equals(e.getErrorCode());
+        }
     }
 
     /** Like {@link #resolve}, but accepts a deleted temporary destination, whose messages a commit drops. */

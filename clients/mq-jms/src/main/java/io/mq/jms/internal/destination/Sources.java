@@ -29,6 +29,9 @@ import java.util.function.Predicate;
  * subscription is therefore removed from the broker only when its delivered messages are settled.
  */
 public final class Sources implements TemporaryOwner {
+    /** Has the form of the name that the broker gives to the group of an unnamed subscription. */
+    private static final String UNNAMED_GROUP = "tmp.0000000000000000";
+
     private final ConnectionScope scope;
     private final Map<MqDestination, Claim> temporaries = new ConcurrentHashMap<>();
 
@@ -93,6 +96,7 @@ public final class Sources implements TemporaryOwner {
     public Source open(MqDestination destination, String selector, Subscription subscription) throws JMSException {
         Claim temporary = requireConsumable(destination);
         if (destination instanceof Queue) {
+            scope.resolver().checkReader(destination, destination.brokerName(), selector);
             return scope.resolver()
                     .using(
                             destination,
@@ -108,7 +112,11 @@ public final class Sources implements TemporaryOwner {
                     "an unshared durable subscription needs a client id; set one, or use a shared subscription");
         }
         String filter = subscription.noLocal() ? withoutLocal(selector) : selector;
-        Claim claim = scope.resolver().using(destination, topic -> subscribe(topic, filter, subscription));
+        String group = subscription.isDurable() || subscription.isShared()
+                ? group(subscription.isDurable(), subscription.name())
+                : UNNAMED_GROUP;
+        scope.resolver().checkReader(destination, group, filter);
+        Claim claim = scope.resolver().using(destination, topic -> subscribe(group, topic, filter, subscription));
         try {
             QueueReceiver receiver = receiver(claim.name(), destination.brokerName(), "", claim);
             Runnable detach = subscription.isDurable()
@@ -137,11 +145,10 @@ public final class Sources implements TemporaryOwner {
         return selector.isEmpty() ? remote : "(" + selector + ") AND " + remote;
     }
 
-    private Claim subscribe(String topic, String filter, Subscription subscription) throws JMSException {
+    private Claim subscribe(String group, String topic, String filter, Subscription subscription) throws JMSException {
         if (!subscription.isDurable() && !subscription.isShared()) {
             return scope.claim(record -> record.subscribe(topic, filter));
         }
-        String group = group(subscription.isDurable(), subscription.name());
         Claim claim = scope.claim(record -> subscription.isDurable()
                 ? record.subscribeDurable(group, topic, filter, subscription.isShared())
                 : record.subscribeShared(group, topic, filter));
