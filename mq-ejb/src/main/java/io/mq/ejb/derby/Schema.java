@@ -24,7 +24,7 @@ import java.util.Locale;
 final class Schema {
 
     /** The newest schema version. */
-    static final int VERSION = 18;
+    static final int VERSION = 19;
 
     /** The schema version that widens the columns for access entries and topic names. */
     static final int WIDE_COLUMNS = 12;

@@ -40,6 +40,8 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
@@ -357,6 +359,8 @@ final class LargestCommands {
                 new CommitOffsetCommand(deleted, PARTITION, 2, "", NOW),
                 new DeleteGroupCommand(deleted),
                 new DeleteFencedGroupCommand(deleted, 0),
+                new TrackIdleGroupsCommand(0, Long.MAX_VALUE, List.of(group), List.of(deleted)),
+                new AssignTopicsCommand(group, List.of(deleted + Names.DEAD_LETTER_SUFFIX), true),
                 new DeleteGroupRecordCommand(deleted, NOW));
     }
 

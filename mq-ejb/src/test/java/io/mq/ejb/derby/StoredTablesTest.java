@@ -34,6 +34,8 @@ import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.group.IdleTimes;
+import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
@@ -79,6 +81,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,7 +155,9 @@ class StoredTablesTest {
                         PARTITION,
                         PriorityRanges.unpack(new Unpacker(
                                 Packer.pack(out -> out.add(1).add(5).add(9))))),
-                row(DeduplicationIds.PAGES, new DeduplicationIds.Key(1, 2), ByteBuffer.wrap(new byte[] {3})));
+                row(DeduplicationIds.PAGES, new DeduplicationIds.Key(1, 2), ByteBuffer.wrap(new byte[] {3})),
+                row(IdleTimes.TABLE, "g", 5L),
+                row(AssignedTopics.TABLE, "g", Set.of("t")));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

@@ -20,6 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ThreadUtils;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -66,6 +68,7 @@ final class Coordinators implements AutoCloseable {
         this.groups = broker.groups().kafka();
         this.shards = broker.leaderships().size();
         this.configuration = configuration;
+        groups.members().onGroupDeleted(this::dropIfEmpty);
         var unused = maintenance.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -114,6 +117,20 @@ final class Coordinators implements AutoCloseable {
             }
             return coordinator;
         });
+    }
+
+    /** A failure does no harm, because the coordinator also drops empty groups periodically. */
+    private void dropIfEmpty(String group) {
+        CompletableFuture<Coordinator> started = byShard.get(groups.shardOf(group));
+        if (started != null) {
+            var unused = started.thenComposeAsync(
+                    coordinator -> coordinator.serve(it -> it.service()
+                            .deleteGroups(
+                                    MemberAdoption.context(ApiKeys.DELETE_GROUPS),
+                                    List.of(group),
+                                    BufferSupplier.NO_CACHING)),
+                    maintenance);
+        }
     }
 
     private static NotCoordinatorException notCoordinator() {

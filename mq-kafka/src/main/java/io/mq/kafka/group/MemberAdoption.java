@@ -51,7 +51,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
     }
 
     /** The coordinator reads a request's version to choose how it reports a group that uses the other protocol. */
-    private static RequestContext context(ApiKeys api) {
+    static RequestContext context(ApiKeys api) {
         return new RequestContext(
                 new RequestHeader(api, api.latestVersion(), "", 0),
                 "",

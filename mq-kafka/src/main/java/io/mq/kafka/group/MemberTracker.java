@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
@@ -97,11 +98,10 @@ final class MemberTracker {
             groups.members().leave(group, id, "");
         } else if (groups.members().renew(group, id)) {
             groups.members().locate(group, id, address(), origin());
+            Set<String> topics = groups.members().topicsOf(group, id);
+            new KafkaGroupSession(call.session(), broker).retainLater(group, topics);
             // A fetch names no group, so only this connection can be listed under it.
-            call.session()
-                    .clientCall()
-                    .ifPresent(client ->
-                            groups.members().topicsOf(group, id).forEach(topic -> client.reads(topic, group)));
+            call.session().clientCall().ifPresent(client -> topics.forEach(topic -> client.reads(topic, group)));
         } else if (error == Errors.NONE) {
             return new MemberAdoption(broker, coordinator.service()).adopt(List.of(group));
         }

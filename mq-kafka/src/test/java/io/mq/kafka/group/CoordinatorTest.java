@@ -12,6 +12,7 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
@@ -27,6 +28,7 @@ import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestUsers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -200,14 +202,56 @@ class CoordinatorTest {
     @Test
     void memberHoldsBackTheDeletionOfSettledMessagesBeforeItsFirstCommit() {
         member("plain").join();
+        assertThat(committed("plain")).isEmpty();
         kafka.broker()
                 .topics()
                 .alter("t", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
                 .join();
         member("g").join();
 
-        assertThat(committed("plain")).isEmpty();
         assertThat(committed("g")).hasValue(0);
+    }
+
+    @Test
+    void silentMembersOfBothProtocolsHoldBackMessagesWhenTheirTopicChanges() throws IOException {
+        TopicConfig deleteSettled = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
+        member("g").join();
+        await().atMost(TestKafka.TIMEOUT)
+                .until(() -> send(modernJoin()) == Errors.NONE
+                        && !groups().members().topicsOf("modern", "m").isEmpty());
+        kafka.restart();
+
+        kafka.broker().topics().alter("t", 1, deleteSettled).join();
+        awaitOffsets(1);
+
+        kafka.broker().topics().alter("t", 2, deleteSettled).join();
+        awaitOffsets(2);
+
+        kafka.broker().topics().delete("t").join();
+        kafka.broker().topics().create("t", 3, deleteSettled).join();
+        awaitOffsets(3);
+    }
+
+    private void awaitOffsets(int count) {
+        await().atMost(TestKafka.TIMEOUT)
+                .until(() -> groups().offsets("g").size() == count
+                        && groups().offsets("modern").size() == count);
+    }
+
+    @Test
+    void pruningRemovesTheStoredMembership() {
+        ClassicMember member = member("g").join();
+        member.commit(0);
+        member.leave();
+        assertThat(groups().hasRecords(0)).isTrue();
+
+        kafka.broker()
+                .idleGroups()
+                .prune(new PruneRequest(List.of("g"), Duration.ZERO, false, false))
+                .join();
+
+        assertThat(committed("g")).isEmpty();
+        await().atMost(TestKafka.TIMEOUT).until(() -> !groups().hasRecords(0));
     }
 
     @Test

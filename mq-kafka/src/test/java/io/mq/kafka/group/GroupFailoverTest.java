@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.kafka.RawClient;
@@ -13,6 +14,8 @@ import io.mq.kafka.TestKafkaCluster;
 import io.mq.kafka.TestKafkaCluster.Member;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ConditionFactory;
@@ -77,6 +80,21 @@ class GroupFailoverTest {
                         .orElseThrow();
                 assertThat(member.through(other.connect()).commit(4)).isEqualTo(Errors.NOT_COORDINATOR);
             });
+
+            // Any node can prune, although only the coordinator knows the member.
+            Broker asked = cluster.running().stream()
+                    .filter(each -> !each.equals(cluster.leader(shard)))
+                    .findAny()
+                    .orElseThrow()
+                    .broker();
+            PruneRequest prune = new PruneRequest(List.of(group), Duration.ZERO, false, false);
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(asked.idleGroups().prune(prune).join()).isEmpty());
+            assertThat(asked.knowsGroup(group)).isTrue();
+            eventually()
+                    .until(() -> member.through(cluster.leader(shard).connect()).leave() == Errors.UNKNOWN_MEMBER_ID);
+            eventually().until(() -> asked.idleGroups().prune(prune).join().isEmpty() && !asked.knowsGroup(group));
         }
     }
 }

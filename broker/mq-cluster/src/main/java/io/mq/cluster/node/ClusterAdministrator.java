@@ -4,6 +4,8 @@ import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.client.ClientPeers;
+import io.mq.core.broker.group.IdleGroup;
+import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.command.FeatureLevels;
@@ -11,6 +13,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.overview.NodeReport;
 import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +47,9 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     /** Longer than {@link #TIMEOUT}, because a report of 10,000 connections takes megabytes. */
     private static final Duration CLIENTS_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Longer than the other node waits for its commits. */
+    private static final Duration PRUNE_TIMEOUT = Duration.ofSeconds(15);
 
     /** How long to wait for a change to be committed through Raft. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(12);
@@ -92,6 +98,15 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
             ask(nodeId, new NodeRequest.DisconnectClient(id), CLIENTS_TIMEOUT);
             return null;
         });
+    }
+
+    CompletableFuture<List<IdleGroup>> prune(String nodeId, PruneRequest request) {
+        Connection current = connection;
+        return current == null
+                ? CompletableFuture.failedFuture(new IOException("this node is connecting to its cluster"))
+                : current.peers
+                        .ask(nodeId, new NodeRequest.PruneGroups(request).encoded(), PRUNE_TIMEOUT)
+                        .thenApply(IdleGroup::decode);
     }
 
     private <T> Map<String, T> askOthers(NodeRequest request, Duration timeout, NodePoll.Decoder<T> decoder) {

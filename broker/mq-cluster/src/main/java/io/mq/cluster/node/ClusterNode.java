@@ -17,6 +17,7 @@ import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.NodeMembership;
 import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.BrokerClock;
@@ -104,6 +105,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private volatile BrokerStatus status;
     private volatile Optional<ClientRegistry> clients = Optional.empty();
+    private volatile Optional<IdleGroups> idleGroups = Optional.empty();
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
 
     /** This field and the next three are null until they are set during startup. */
@@ -456,6 +458,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
 
         @Override
+        public IdleGroups idleGroups() throws IOException {
+            return idleGroups.orElseThrow(() -> new IOException("the node is starting"));
+        }
+
+        @Override
         public ClientRegistry clients() throws IOException {
             return clients.orElseThrow(() -> new IOException("the node is starting"));
         }
@@ -565,6 +572,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public Map<String, NodeReport> fetchPeerReports() {
         return administrator.reportsOfOthers();
+    }
+
+    @Override
+    public Optional<IdleGroups.Peers> shareIdleGroups(IdleGroups local) {
+        idleGroups = Optional.of(local);
+        return Optional.of(administrator::prune);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.message.PartitionId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -246,6 +247,15 @@ sealed interface NodeRequest {
         }
     }
 
+    /** Prunes groups that the node coordinates. Requires feature level 10. The response is a list of {@code IdleGroup}. */
+    record PruneGroups(PruneRequest request) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(21);
+            out.write(request.encoded());
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -283,6 +293,7 @@ sealed interface NodeRequest {
                         in.readLong(),
                         in.readInt());
             case 20 -> new AskTime();
+            case 21 -> new PruneGroups(PruneRequest.decode(in.readAllBytes()));
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

@@ -4,6 +4,8 @@ import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.group.IdleGroup;
+import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.overview.NodeReport;
 import java.io.IOException;
@@ -46,6 +48,8 @@ final class NodeRequestHandler {
 
         ClientRegistry clients() throws IOException;
 
+        IdleGroups idleGroups() throws IOException;
+
         /** Returns the nodes in this node's view. */
         List<NodeInfo> present();
 
@@ -74,6 +78,8 @@ final class NodeRequestHandler {
             return ClientDescription.encode(node.clients().report());
         } else if (request instanceof NodeRequest.DisconnectClient client) {
             node.clients().disconnect(client.id());
+        } else if (request instanceof NodeRequest.PruneGroups prune) {
+            return IdleGroup.encode(await(node.idleGroups().pruneCoordinated(prune.request())));
         } else if (request instanceof NodeRequest.AskChecksums ask) {
             return ChecksumMonitor.encode(
                     components(ask.shard()).data().state().checksum().samples());
@@ -135,9 +141,9 @@ final class NodeRequestHandler {
         return status;
     }
 
-    private static void await(CompletableFuture<Void> commit) throws IOException {
+    private static <T> T await(CompletableFuture<T> commit) throws IOException {
         try {
-            commit.get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return commit.get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {

@@ -7,6 +7,7 @@ import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.broker.kafka.KafkaLogs;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.publish.BatchPublisher;
@@ -159,6 +160,10 @@ public final class Broker implements Closeable {
 
     public Groups groups() {
         return consuming.groups();
+    }
+
+    public IdleGroups idleGroups() {
+        return consuming.idle();
     }
 
     public Consumers consumers() {

@@ -104,6 +104,7 @@ final class BrokerAssembly {
         }
 
         startMaintenance();
+        consuming.startMaintenance(node);
         Connections connections = startConnections();
         publishing.deduplicator().startOn(threads.maintenance());
         repeat("update of the reserve file", Duration.ofMillis(250), () -> storage.updateReserve(node.reserve()));
@@ -229,6 +230,7 @@ final class BrokerAssembly {
         status.addProblemSource(() -> node.clock().problem().stream().toList());
         status.addProblemSource(
                 () -> transactions.monitor().unfinished().problem().stream().toList());
+        status.addProblemSource(consuming.idle()::problems);
         return status;
     }
 

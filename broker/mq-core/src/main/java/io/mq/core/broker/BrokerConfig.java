@@ -11,6 +11,7 @@ import io.mq.core.config.DeliverySettings;
 import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
+import io.mq.core.config.RetentionSettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.encryption.MasterSecrets;
@@ -117,7 +118,9 @@ public record BrokerConfig(
                         configuration.get(DeliverySettings.STALL_TIMEOUT),
                         configuration.get(LimitSettings.SUBSCRIPTIONS_MAX),
                         configuration.get(LimitSettings.GROUPS_MAX),
-                        configuration.get(LimitSettings.GROUP_MEMBERS_MAX)),
+                        configuration.get(LimitSettings.GROUP_MEMBERS_MAX),
+                        configuration.get(RetentionSettings.GROUP_EXPIRATION),
+                        configuration.get(RetentionSettings.ABSENCE_WARNING)),
                 configuration.get(DeliverySettings.STALL_WARNING),
                 Limits.from(configuration),
                 TopicDefaults.from(configuration),

@@ -2,12 +2,15 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.group.ConsumerAdmission;
 import io.mq.core.broker.group.Consumers;
+import io.mq.core.broker.group.GroupActivity;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupLimiter;
 import io.mq.core.broker.group.GroupRegistry;
 import io.mq.core.broker.group.GroupSequencer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
+import io.mq.core.broker.group.IdleGroups;
+import io.mq.core.broker.group.KafkaRetention;
 import io.mq.core.broker.group.PartitionAssigner;
 import io.mq.core.broker.group.StallDetector;
 import io.mq.core.broker.shard.BrokerPlatform;
@@ -33,7 +36,8 @@ record GroupParts(
         GroupLimiter limiter,
         ConsumerAdmission admission,
         LagScanner scanner,
-        StallDetector stalls) {
+        StallDetector stalls,
+        IdleGroups idle) {
 
     static GroupParts create(
             NodeResources node,
@@ -57,7 +61,8 @@ record GroupParts(
                 new PartitionAssigner(shards, admission),
                 admission,
                 platform.clock());
-        GroupLimiter limiter = new GroupLimiter(shards, subscriptions, config.limits(), sequencer);
+        GroupActivity activity = new GroupActivity(shards, admission, platform.nanoClock());
+        GroupLimiter limiter = new GroupLimiter(shards, subscriptions, config.limits(), sequencer, activity);
         GroupConfigurer configurer = new GroupConfigurer(shards, limiter, subscriptions, starter, platform.clock());
 
         QueueShards host = new QueueShards(
@@ -68,6 +73,7 @@ record GroupParts(
                 admission,
                 starter,
                 configurer,
+                activity,
                 List.of(storage.repairer(), storage.tiering()));
         Queues queues = queues(node, host, shards.state(), delivery, publishing.queueMemory());
         catalog.topics().beforeDeletion(queues.maintenance()::prepareDeletion);
@@ -86,12 +92,15 @@ record GroupParts(
                 configurer,
                 queues,
                 scanner,
-                stalls);
+                stalls,
+                new KafkaRetention(shards, subscriptions.kafkaMembers(), sequencer, configurer, platform.nanoClock()));
         if (config.servesKafka()) {
             groups.kafka().expectCoordinators();
         }
+        IdleGroups idle =
+                new IdleGroups(shards, groups, limiter, queues.dispatchers(), config.delivery(), delivery::execute);
         return new GroupParts(
-                groups, queues, subscriptions, registry, sequencer, starter, limiter, admission, scanner, stalls);
+                groups, queues, subscriptions, registry, sequencer, starter, limiter, admission, scanner, stalls, idle);
     }
 
     private static Queues queues(
@@ -114,6 +123,14 @@ record GroupParts(
         scan.repeat(
                 node.threads().sampler(), LagScanner.INTERVAL, () -> scan.start("filtered messages", scanner::advance));
         return scanner;
+    }
+
+    void startMaintenance(NodeResources node) {
+        groups.kafka().retention().startOn(node.threads().maintenance());
+        idle.startOn(
+                node.threads().maintenance(),
+                node.config().maintenance().retentionInterval(),
+                node.membership().flatMap(membership -> membership.shareIdleGroups(idle)));
     }
 
     Consumers createConsumers(NodeResources node, Shards shards, BrokerStatus status) {

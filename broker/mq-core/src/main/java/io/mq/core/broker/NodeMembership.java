@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.client.ClientPeers;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.cluster.BrokerClock;
@@ -87,6 +88,11 @@ public interface NodeMembership {
 
     /** Lets other nodes reach this node's client connections, and returns the access to theirs. Called once. */
     ClientPeers shareClients(ClientRegistry local);
+
+    /** Lets other nodes prune the groups that this node coordinates, and returns the access to theirs. Called once. */
+    default Optional<IdleGroups.Peers> shareIdleGroups(IdleGroups local) {
+        return Optional.empty();
+    }
 
     /** Returns the access to the segments of the other replicas, or empty if there is none. */
     default Optional<SegmentCopy.Replicas> replicaSegments() {

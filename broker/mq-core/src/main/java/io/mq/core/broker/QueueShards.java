@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.group.ConsumerAdmission;
+import io.mq.core.broker.group.GroupActivity;
 import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.publish.Appender;
@@ -45,6 +46,7 @@ final class QueueShards implements QueueHost {
     private final ConsumerAdmission admission;
     private final GroupStarter starter;
     private final GroupConfigurer configurer;
+    private final GroupActivity activity;
     private final List<CopySearch> searches;
 
     QueueShards(
@@ -55,6 +57,7 @@ final class QueueShards implements QueueHost {
             ConsumerAdmission admission,
             GroupStarter starter,
             GroupConfigurer configurer,
+            GroupActivity activity,
             List<CopySearch> searches) {
         this.shards = shards;
         this.topics = topics;
@@ -63,6 +66,7 @@ final class QueueShards implements QueueHost {
         this.admission = admission;
         this.starter = starter;
         this.configurer = configurer;
+        this.activity = activity;
         this.searches = searches;
     }
 
@@ -155,6 +159,7 @@ final class QueueShards implements QueueHost {
 
     @Override
     public CompletableFuture<Void> begin(String group, Topic topic, StartPosition start) {
+        activity.used(group);
         StateView state = shards.state();
         if (state.settings(group).isQueue() && state.hasOffsetsInAllPartitions(group, topic)) {
             return CompletableFuture.completedFuture(null);

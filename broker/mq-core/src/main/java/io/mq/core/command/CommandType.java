@@ -106,7 +106,9 @@ public enum CommandType {
     TRANSACT_WITH_IDS(67, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
     PREPARE_WITH_IDS(68, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
 
-    CONFIGURE_TAGGED_GROUP(69, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
+    CONFIGURE_TAGGED_GROUP(69, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    TRACK_IDLE_GROUPS(45, FeatureLevels.RELEASE_0_6, Proposer.ANY_NODE),
+    ASSIGN_KAFKA_TOPICS(46, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

@@ -4,8 +4,8 @@ import io.mq.core.message.TopicConfig;
 import java.time.Duration;
 
 /**
- * Settings for message retention and producer expiry ({@code mq.topic.*}, {@code mq.retention.*} and
- * {@code mq.producers.*}).
+ * Settings for message retention and for the expiry of producers and groups ({@code mq.topic.*},
+ * {@code mq.retention.*}, {@code mq.producers.*} and {@code mq.groups.*}).
  */
 public final class RetentionSettings {
 
@@ -40,6 +40,22 @@ public final class RetentionSettings {
             Duration.ofSeconds(1),
             Duration.ofDays(3650),
             "How long an idempotent producer may be idle before its state expires.");
+
+    public static final Setting<Duration> GROUP_EXPIRATION = GROUP.add(
+            "mq.groups.expiration",
+            "duration or 'forever'",
+            Parsers.FOREVER,
+            "at least 1s",
+            "How long a consumer group may be without members and commits before it is deleted with its offsets. Groups that hold messages back or have settings never expire.",
+            Parsers.durationOrForever(Duration.ofSeconds(1), TopicConfig.FOREVER));
+
+    public static final Setting<Duration> ABSENCE_WARNING = GROUP.add(
+            "mq.groups.absence-warning",
+            "duration or 'forever'",
+            "1h",
+            "at least 1s",
+            "How long a consumer group that keeps messages from being deleted may be idle before the health check names it.",
+            Parsers.durationOrForever(Duration.ofSeconds(1), TopicConfig.FOREVER));
 
     private RetentionSettings() {}
 }

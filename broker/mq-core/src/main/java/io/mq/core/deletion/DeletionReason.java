@@ -10,6 +10,7 @@ public enum DeletionReason {
     COMPACTED("a later message has the same key, or it is an expired tombstone", true),
     ABANDONED("its connection has ended", true),
     IDLE("it has been idle for too long", true),
+    EXPIRED("it has had no member and no commit for mq.groups.expiration", true),
     UNREFERENCED("no snapshot or partition refers to it", true),
     LOST("it cannot be read, and keeps other data from being deleted", true),
     VERIFIED_COPY("another copy has been verified", false),

@@ -12,8 +12,16 @@ import java.util.Map;
  * @param subscriptionsMax the maximum number of open subscriptions on this node
  * @param groupsMax the maximum number of groups with members on this node
  * @param groupMembersMax the maximum number of members of one group in one topic
+ * @param groupExpiration how long a group may be idle before it is deleted
+ * @param absenceWarning how long a group that holds messages back may be idle before the health check names it
  */
-public record DeliveryConfig(Duration stallTimeout, int subscriptionsMax, int groupsMax, int groupMembersMax) {
+public record DeliveryConfig(
+        Duration stallTimeout,
+        int subscriptionsMax,
+        int groupsMax,
+        int groupMembersMax,
+        Duration groupExpiration,
+        Duration absenceWarning) {
 
     /**
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if {@code open} has already reached the subscription limit

@@ -6,6 +6,7 @@ import io.mq.core.memory.MemoryAccount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
@@ -73,6 +75,8 @@ public final class KafkaMembers {
 
     /** Guarded by {@code this}. */
     private Predicate<String> isLoading = name -> false;
+
+    private volatile Consumer<String> deletionListener = name -> {};
 
     KafkaMembers(MemoryAccount memory, LongSupplier nanoClock) {
         this.memory = memory;
@@ -138,6 +142,18 @@ public final class KafkaMembers {
     public synchronized Set<String> topicsOf(String name, String id) {
         Member member = find(name, id);
         return member == null ? Set.of() : member.assigned.keySet();
+    }
+
+    /** Returns those of the topics in which no member has partitions, or none while the members are being loaded. */
+    public synchronized List<String> unassigned(String name, List<String> topics) {
+        if (isLoading.test(name)) {
+            return List.of();
+        }
+        Collection<Member> members =
+                groups.getOrDefault(name, new Group()).members.values();
+        return topics.stream()
+                .filter(topic -> members.stream().noneMatch(member -> member.assigned.containsKey(topic)))
+                .toList();
     }
 
     /** Raises the charge of a known member to {@code sentBytes}, or throws like {@link #admit}. */
@@ -281,6 +297,15 @@ public final class KafkaMembers {
     /** @param test tells whether a group may have stored members that its coordinator has yet to {@link #adopt} */
     public synchronized void setLoading(Predicate<String> test) {
         isLoading = test;
+    }
+
+    /** @param listener makes Kafka's coordinator drop its records of an empty group; must not block */
+    public void onGroupDeleted(Consumer<String> listener) {
+        deletionListener = listener;
+    }
+
+    public void groupDeleted(String name) {
+        deletionListener.accept(name);
     }
 
     /** Returns the error for an operation that Kafka's consumers would not notice, if the group may have any. */

@@ -21,6 +21,8 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
@@ -117,6 +119,8 @@ final class StrandedCommands {
             AdvanceHorizonCommand.class,
             AssignPartitionCommand.class,
             WriteMembershipCommand.class,
+            AssignTopicsCommand.class,
+            TrackIdleGroupsCommand.class,
             OpenProducerCommand.class,
             AdoptProducerCommand.class,
             ExpireProducersCommand.class,

@@ -5,12 +5,14 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.broker.group.KafkaRetention;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.group.GroupOffset;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,15 +74,22 @@ public final class KafkaGroupSession {
         return groups.requireTopic(name);
     }
 
-    /** {@linkplain KafkaGroups#retain Retains} those of a member's topics that the caller may consume. */
+    /** {@linkplain KafkaRetention#retain Retains} those of a member's topics that the caller may consume. */
     public CompletableFuture<Void> retain(String group, Collection<String> topics) {
-        return groups.retain(
-                group,
-                topics.stream()
-                        .filter(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic))
-                        .map(broker.topics()::find)
-                        .flatMap(Optional::stream)
-                        .toList());
+        return groups.retention().retain(group, consumable(topics));
+    }
+
+    /** Like {@link #retain}, for a heartbeat, which must neither wait nor fail. */
+    public void retainLater(String group, Collection<String> topics) {
+        groups.retention().retainLater(group, consumable(topics));
+    }
+
+    private List<Topic> consumable(Collection<String> topics) {
+        return topics.stream()
+                .filter(topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic))
+                .map(broker.topics()::find)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /**

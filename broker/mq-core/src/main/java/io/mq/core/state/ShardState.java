@@ -18,6 +18,8 @@ import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.group.IdleTimes;
+import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
@@ -80,6 +82,8 @@ public final class ShardState implements StateMachine {
     private final Compactions compactions;
     private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
+    private final AssignedTopics assignedTopics = new AssignedTopics();
+    private final IdleTimes idleTimes = new IdleTimes(level);
     private final Transactions transactions = new Transactions();
     private final Transactors transactors = new Transactors();
 
@@ -131,6 +135,8 @@ public final class ShardState implements StateMachine {
                 groupFences,
                 compactions,
                 kafkaGroups,
+                assignedTopics,
+                idleTimes,
                 priorities,
                 deduplicationIds,
                 new Placements(level)));
@@ -231,6 +237,14 @@ public final class ShardState implements StateMachine {
 
     public KafkaGroupState kafkaGroups() {
         return kafkaGroups;
+    }
+
+    public AssignedTopics assignedTopics() {
+        return assignedTopics;
+    }
+
+    public IdleTimes idleTimes() {
+        return idleTimes;
     }
 
     public Backlogs backlogs() {

@@ -8,6 +8,8 @@ import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
+import io.mq.core.state.group.IdleTimes;
+import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
@@ -49,7 +51,9 @@ public final class StateTables {
             KafkaGroupState.MEMBERSHIP,
             Compactions.TABLE,
             PriorityIndex.TABLE,
-            DeduplicationIds.PAGES);
+            DeduplicationIds.PAGES,
+            IdleTimes.TABLE,
+            AssignedTopics.TABLE);
 
     private StateTables() {}
 }

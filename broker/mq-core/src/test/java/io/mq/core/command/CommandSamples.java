@@ -20,6 +20,8 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
@@ -191,6 +193,8 @@ public final class CommandSamples {
                         List.of(new SetOffsetsCommand.Offset(PARTITION, 3, "m")),
                         true,
                         TIME);
+            case TRACK_IDLE_GROUPS -> new TrackIdleGroupsCommand(1, 2, List.of("g"), List.of("h"));
+            case ASSIGN_KAFKA_TOPICS -> new AssignTopicsCommand("g", List.of("t"), true);
             case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
             case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));
             case DELETE_GROUP_RECORD -> new DeleteGroupRecordCommand("g", TIME);

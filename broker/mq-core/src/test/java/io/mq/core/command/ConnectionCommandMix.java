@@ -4,6 +4,8 @@ import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.command.group.DeleteFencedGroupCommand;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.message.Claim;
@@ -11,7 +13,7 @@ import io.mq.core.message.PartitionId;
 import java.util.List;
 import java.util.Random;
 
-/** Generates one command of each type for connection records and {@code delete_settled}, with few distinct ids. */
+/** Generates one command of each type for connection records, idle groups and {@code delete_settled}, with few ids. */
 public final class ConnectionCommandMix {
 
     private ConnectionCommandMix() {}
@@ -28,6 +30,8 @@ public final class ConnectionCommandMix {
                         List.of(Claim.State.values()).get(random.nextInt(4) % 3),
                         random.nextInt(9)),
                 new DeleteFencedGroupCommand(claim.name(), random.nextInt(3)),
+                new TrackIdleGroupsCommand(connection - 1, 1, List.of(claim.name()), List.of("g" + claim.id() % 3)),
+                new AssignTopicsCommand(claim.name(), List.of("t" + connection), claim.id() > 3),
                 new DeleteSettledCommand(partition, claim.id(), List.of(new Skip(claim.name(), 0))),
                 new DeleteSettledCommand(partition, random.nextInt(60)));
     }

@@ -102,7 +102,13 @@ final class DeliveryFixture {
         subscriptions = new Subscriptions(
                 view(),
                 context,
-                new DeliveryConfig(STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX),
+                new DeliveryConfig(
+                        STALL_TIMEOUT,
+                        SUBSCRIPTIONS_MAX,
+                        GROUPS_MAX,
+                        MEMBERS_MAX,
+                        TopicConfig.FOREVER,
+                        TopicConfig.FOREVER),
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
                 this::begin,
                 this::assign,
@@ -215,7 +221,13 @@ final class DeliveryFixture {
         return new Subscriptions(
                 view(),
                 context,
-                new DeliveryConfig(STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX),
+                new DeliveryConfig(
+                        STALL_TIMEOUT,
+                        SUBSCRIPTIONS_MAX,
+                        GROUPS_MAX,
+                        MEMBERS_MAX,
+                        TopicConfig.FOREVER,
+                        TopicConfig.FOREVER),
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
                 this::begin,
                 this::assign,

@@ -91,8 +91,11 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
 
     /** Returns when this node became a group's coordinator, or empty if another node is the coordinator. */
     public Optional<Long> coordinatorSinceNanos(String name) {
-        return Optional.ofNullable(
-                coordinatingSince.get(shards.coordinatorShard(name).number()));
+        return coordinatorSinceNanos(shards.coordinatorShard(name));
+    }
+
+    Optional<Long> coordinatorSinceNanos(Shard shard) {
+        return Optional.ofNullable(coordinatingSince.get(shard.number()));
     }
 
     private static Optional<BrokerException> unless(boolean isServed, String text) {

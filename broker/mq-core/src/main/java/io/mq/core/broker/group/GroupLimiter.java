@@ -15,6 +15,7 @@ import io.mq.core.state.group.GroupOffset;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Validates consumer group names and enforces the limit on the number of groups. Evicts idle groups to make space for
@@ -34,13 +35,24 @@ public final class GroupLimiter {
     private final Subscriptions subscriptions;
     private final Limits limits;
     private final GroupSequencer sequencer;
+    private final GroupActivity activity;
 
-    public GroupLimiter(Shards shards, Subscriptions subscriptions, Limits limits, GroupSequencer sequencer) {
+    public GroupLimiter(
+            Shards shards,
+            Subscriptions subscriptions,
+            Limits limits,
+            GroupSequencer sequencer,
+            GroupActivity activity) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
         this.limits = limits;
         this.sequencer = sequencer;
+        this.activity = activity;
+    }
+
+    GroupActivity activity() {
+        return activity;
     }
 
     void requireValidName(String group) {
@@ -48,12 +60,14 @@ public final class GroupLimiter {
     }
 
     /**
-     * Checks that the group exists or can be created. At the group limit, evicts groups that have no members, commits
-     * or settings. Such groups accumulate when an application uses a new group name at every start.
+     * Checks that the group exists or can be created, and records its use. At the group limit, evicts groups that have
+     * no members, commits, settings or other {@link GroupProtection}. Such groups accumulate when an application uses a
+     * new group name at every start.
      *
      * @throws BrokerException {@link Reason#LIMIT_REACHED} if the limit is reached and too few groups can be evicted
      */
     void requireCapacityFor(String group) {
+        activity.used(group);
         // groupCount() is cheap, but counts a group once for each shard that stores it, so it may be too high. Compute
         // the exact count only if this estimate reaches the limit.
         if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
@@ -84,7 +98,7 @@ public final class GroupLimiter {
     private boolean evictIdle(Set<String> groups, int count) {
         Set<String> live = subscriptions.groupsWithMembers();
         List<String> idle = groups.stream()
-                .filter(group -> !live.contains(group) && !hasCommitsOrSettings(group))
+                .filter(group -> !live.contains(group) && isEvictable(group))
                 .filter(group -> shards.deletions().findHold(evictionOf(group)).isEmpty())
                 .limit(count)
                 .toList();
@@ -92,31 +106,38 @@ public final class GroupLimiter {
         return idle.size() == count;
     }
 
-    private boolean hasCommitsOrSettings(String group) {
-        return state.offsets(group).anyMatch(GroupOffset::isCommitted)
-                || !state.settings(group).equals(GroupSettings.DEFAULTS);
+    private boolean isEvictable(String group) {
+        return state.offsets(group).noneMatch(GroupOffset::isCommitted)
+                && state.settings(group).equals(GroupSettings.DEFAULTS)
+                && GroupProtection.find(shards, group).isEmpty();
     }
 
     private void evictIfIdle(String group) {
+        var unused = deleteIf(group, evictionOf(group), () -> isEvictable(group));
+    }
+
+    /** Deletes a group if it has no members and still meets a condition, and returns whether it did. */
+    CompletableFuture<Boolean> deleteIf(String group, Deletion deletion, BooleanSupplier condition) {
         // The group may have an offset commit in flight. So wait until all submitted commands are applied
-        // (passBarriers), and check again that the group is idle. The sequencer delays new commits until the deletion
-        // is done.
-        var unused = sequencer.change(
+        // (passBarriers), and check only then. The sequencer delays new commits until the deletion is done.
+        return sequencer.change(
                 group,
-                () -> shards.passBarriers()
-                        .thenCompose(passed -> hasCommitsOrSettings(group)
-                                        || subscriptions.hasOwnMembers(group)
-                                        || subscriptions
-                                                .kafkaMembers()
-                                                .refusal(group, "evict it")
-                                                .isPresent()
-                                ? CompletableFuture.completedFuture(false)
-                                : shards.deletions()
-                                        .trySubmit(
-                                                evictionOf(group),
-                                                () -> deleteEverywhere(group)
-                                                        .whenComplete((existed, failure) ->
-                                                                subscriptions.groupDeleted(group)))));
+                () -> shards.passBarriers().thenCompose(passed -> {
+                    if (mayHaveMembers(group) || !condition.getAsBoolean()) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    return shards.deletions()
+                            .trySubmit(
+                                    deletion,
+                                    () -> deleteEverywhere(group)
+                                            .whenComplete((existed, failure) -> subscriptions.groupDeleted(group)));
+                }));
+    }
+
+    /** Returns whether a log group has members on this node, or stored Kafka members that are not loaded yet. */
+    boolean mayHaveMembers(String group) {
+        return subscriptions.hasOwnMembers(group)
+                || subscriptions.kafkaMembers().refusal(group, "delete it").isPresent();
     }
 
     private static Deletion evictionOf(String group) {
@@ -128,6 +149,7 @@ public final class GroupLimiter {
     }
 
     private CompletableFuture<Boolean> deleteEverywhere(String group) {
+        subscriptions.kafkaMembers().groupDeleted(group);
         return shards.all().stream()
                 .map(shard -> shard.journal().submit(new DeleteGroupCommand(group)))
                 .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))

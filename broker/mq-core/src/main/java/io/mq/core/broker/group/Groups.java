@@ -74,7 +74,8 @@ public final class Groups {
             GroupConfigurer configurer,
             Queues queues,
             LagScanner scanner,
-            StallDetector stalls) {
+            StallDetector stalls,
+            KafkaRetention retention) {
         this.shards = shards;
         this.state = shards.state();
         this.subscriptions = subscriptions;
@@ -87,7 +88,7 @@ public final class Groups {
         this.limiter = limiter;
         this.scanner = scanner;
         this.stalls = stalls;
-        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, configurer, limits, clock);
+        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, retention, limits, clock);
     }
 
     public KafkaGroups kafka() {
@@ -346,6 +347,12 @@ public final class Groups {
         List<GroupPartition> partitions = new ArrayList<>();
         describe(group, topic, subscriptions.members(group), partitions);
         return partitions;
+    }
+
+    long lag(String group, Topic topic) {
+        List<GroupPartition> partitions = new ArrayList<>();
+        describe(group, topic, List.of(), partitions);
+        return partitions.stream().mapToLong(GroupPartition::lag).sum();
     }
 
     /**

@@ -18,7 +18,6 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.message.TopicSetting;
 import io.mq.core.state.group.GroupOffset;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +42,7 @@ public final class KafkaGroups {
     private final Subscriptions subscriptions;
     private final GroupLimiter limiter;
     private final GroupSequencer sequencer;
-    private final GroupConfigurer configurer;
+    private final KafkaRetention retention;
     private final Limits limits;
     private final InstantSource clock;
 
@@ -55,14 +54,14 @@ public final class KafkaGroups {
             Subscriptions subscriptions,
             GroupLimiter limiter,
             GroupSequencer sequencer,
-            GroupConfigurer configurer,
+            KafkaRetention retention,
             Limits limits,
             InstantSource clock) {
         this.shards = shards;
         this.subscriptions = subscriptions;
         this.limiter = limiter;
         this.sequencer = sequencer;
-        this.configurer = configurer;
+        this.retention = retention;
         this.limits = limits;
         this.clock = clock;
     }
@@ -178,18 +177,8 @@ public final class KafkaGroups {
         }
     }
 
-    /**
-     * Keeps a topic with {@code delete_settled} from deleting messages that the group has yet to read. Only a group
-     * with offsets holds them back, and Kafka's consumers have none before their first commit.
-     */
-    public CompletableFuture<Void> retain(String group, List<Topic> topics) {
-        return configurer.begin(
-                group,
-                topics.stream()
-                        .filter(topic ->
-                                topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)
-                                        && !shards.state().hasOffsetsInAllPartitions(group, topic))
-                        .toList());
+    public KafkaRetention retention() {
+        return retention;
     }
 
     /** Returns whether the group has members that use mq's own APIs. */
@@ -246,6 +235,7 @@ public final class KafkaGroups {
     public CompletableFuture<Map<PartitionId, Throwable>> setOffsets(
             CoordinatorEpoch coordinator, String group, Collection<Offset> offsets, boolean mayRewind) {
         Instant now = Instant.ofEpochMilli(clock.millis());
+        limiter.activity().used(group);
         Map<PartitionId, Throwable> failures = new ConcurrentHashMap<>();
         Map<Shard, List<Offset>> byShard =
                 offsets.stream().collect(Collectors.groupingBy(each -> shardOf(each.partition())));

@@ -55,21 +55,24 @@ final class SettledOffsets {
     }
 
     /**
-     * Submits a {@link #deletion} unless a filter has changed, and returns the log's start offset. The state machine
-     * checks the offsets, but not the filters, which are in the catalog's shard.
+     * Submits a {@link #deletion} unless a filter or a Kafka group's topics have changed, and returns the log's start
+     * offset. The state machine checks only the offsets, because the rest may be in other shards.
      */
     CompletableFuture<Long> submit(Shard shard, SegmentLog log, DeleteSettledCommand command) {
-        if (command.skips().isEmpty()) {
-            return shard.journal().submit(command);
-        }
+        List<Shard> consulted = shards.all().stream()
+                .filter(each -> (each.equals(shards.catalog())
+                                && !command.skips().isEmpty())
+                        || (!each.equals(shard) && each.state().kafkaGroups().epochOf(each.number()) > 0))
+                .toList();
         long start = log.start();
         Predicate<Skip> isCurrent =
                 skip -> scanner.skip(skip.group(), command.partition(), Math.max(start, skip.committed()))
                         >= command.logStart();
-        return shards.caughtUp(List.of(shards.catalog()))
-                .thenCompose(upToDate -> command.skips().stream().allMatch(isCurrent)
-                        ? shard.journal().submit(command)
-                        : CompletableFuture.completedFuture(start));
+        return shards.caughtUp(consulted)
+                .thenCompose(upToDate ->
+                        command.skips().stream().allMatch(isCurrent) && !awaitsKafkaGroup(command.partition())
+                                ? shard.journal().submit(command)
+                                : CompletableFuture.completedFuture(start));
     }
 
     /** Returns whether messages would be deleted now, or might be once the scanner has examined them. */
@@ -94,7 +97,9 @@ final class SettledOffsets {
 
     private long lowest(Topic topic, PartitionId partition, SegmentLog log, Function<GroupOffset, Long> firstNeeded) {
         TopicConfig config = topic.config();
-        if (partition.isSide() || !config.get(TopicSetting.DELETE_SETTLED).orElse(false)) {
+        if (partition.isSide()
+                || !config.get(TopicSetting.DELETE_SETTLED).orElse(false)
+                || awaitsKafkaGroup(partition)) {
             return 0;
         }
         List<String> groups = groupsOf(topic);
@@ -107,6 +112,16 @@ final class SettledOffsets {
                 .mapToLong(
                         group -> state.offset(group, partition).map(firstNeeded).orElse(0L))
                 .reduce(log.end(), Math::min);
+    }
+
+    /** Returns whether the topic is assigned to a Kafka group that has no offset in the partition yet. */
+    private boolean awaitsKafkaGroup(PartitionId partition) {
+        return shards.all().stream()
+                .flatMap(shard -> shard.state().catalog().find(partition.topicId()).stream())
+                .limit(1)
+                .flatMap(topic -> shards.all().stream()
+                        .flatMap(shard -> shard.state().assignedTopics().groupsOf(topic.name())))
+                .anyMatch(group -> state.offset(group, partition).isEmpty());
     }
 
     private List<String> groupsOf(Topic topic) {

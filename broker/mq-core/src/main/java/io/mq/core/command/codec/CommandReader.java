@@ -22,6 +22,8 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
@@ -126,6 +128,8 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case RELEASE_CLAIM -> packed(ReleaseClaimCommand.class, ReleaseClaimCommand::unpack);
             case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
             case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
+            case TRACK_IDLE_GROUPS -> packed(TrackIdleGroupsCommand.class, TrackIdleGroupsCommand::unpack);
+            case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
             case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
             case ALLOW_COMPACTION -> packed(AllowCompactionCommand.class, AllowCompactionCommand::unpack);
             case ADVANCE_HORIZON -> packed(AdvanceHorizonCommand.class, AdvanceHorizonCommand::unpack);

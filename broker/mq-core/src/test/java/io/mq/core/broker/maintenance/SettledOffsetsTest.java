@@ -15,6 +15,9 @@ import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.delivery.AppendWaiters;
 import io.mq.core.delivery.DeliveryContext;
@@ -132,6 +135,19 @@ class SettledOffsetsTest {
         prepare(0);
 
         assertThat(deleteDuring(() -> setFilter(MATCHES_ALL))).isZero();
+    }
+
+    @Test
+    void kafkaGroupOfAnotherShardKeepsAllMessagesUntilItHasAnOffset() {
+        prepare(2);
+        apply(catalog, new ElectCoordinatorCommand(new CoordinatorEpoch(0, 0)));
+
+        assertThat(deleteDuring(() -> apply(catalog, new AssignTopicsCommand("kafka", List.of(TOPIC.name()), true))))
+                .isZero();
+        assertThat(mayDelete()).isFalse();
+
+        apply(other, new CommitOffsetCommand("kafka", PARTITION, 1, "", NOW));
+        assertThat(deleteDuring(() -> {})).isOne();
     }
 
     @Test
