@@ -45,7 +45,7 @@ final class Backups {
     }
 
     /** @param isThorough whether a snapshot is full, or a verification is deep */
-    private Reply<SnapshotJob> start(SnapshotJob.Kind kind, boolean isThorough) {
+    Reply<SnapshotJob> start(SnapshotJob.Kind kind, boolean isThorough) {
         world.log("snapshot " + kind + (isThorough ? ", thorough" : ""));
         return world.machine.ask(broker -> switch (kind) {
             case CREATE -> broker.snapshots().create(isThorough);

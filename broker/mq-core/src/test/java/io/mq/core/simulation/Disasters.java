@@ -180,6 +180,8 @@ final class Disasters {
         Reply<?> started = machine.start();
         Violation.require(started.isOk(), rule, started);
         Map<String, Long> starts = logStarts();
+        world.topics.forEach(ModelTopic::beginHold);
+        readHeldTopics();
         world.sleep(2_500);
         if (world.ask(broker -> broker.retentionHold().warning()).isPresent()) {
             starts.entrySet().removeAll(logStarts().entrySet());
@@ -229,7 +231,16 @@ final class Disasters {
         return starts;
     }
 
+    /** Compaction leaves the start of a log where it is, so only a reader notices it. */
+    private void readHeldTopics() {
+        world.topics.stream()
+                .filter(topic -> topic.isCompactable() && topic.isOnHold())
+                .forEach(new LogReaders(world)::readAll);
+    }
+
     void resumeRetention() {
+        readHeldTopics();
+        world.topics.forEach(ModelTopic::endHold);
         world.insist("resume retention", broker -> broker.retentionHold().end());
     }
 }

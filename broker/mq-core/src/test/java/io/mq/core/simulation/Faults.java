@@ -1,5 +1,6 @@
 package io.mq.core.simulation;
 
+import io.mq.core.backup.SnapshotJob;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelTopic;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Injects faults, and tells the model what they have destroyed. */
 final class Faults {
@@ -94,13 +96,39 @@ final class Faults {
         world.clock.step(step);
     }
 
+    /** Damages a segment of which a snapshot has the version from before a compaction. */
+    void damageCleanedSegment(ModelTopic topic, Publishers publishers) {
+        if (topic.rules().compaction().isEmpty()) {
+            return;
+        }
+        publishers.publishTo(topic, 3);
+        var unused = backups.start(SnapshotJob.Kind.CREATE, false);
+        world.sleep(500);
+        List<Path> saved = Census.segmentFiles(machine.disk());
+        publishers.publishTo(topic, 4);
+        machine.awaitRewrite(REWRITE_WAIT.multipliedBy(3), () -> {});
+        world.sleep(scenario.oneOf(500, 3_000));
+        LogReaders readers = new LogReaders(world);
+        readers.readAll(topic);
+        damageFile(
+                file -> !saved.contains(file) && file.getFileName().toString().contains("-"));
+        // The first read finds the damage, and the second one sees what the repair has done.
+        readers.readAll(topic);
+        world.sleep(1_500);
+        readers.readAll(topic);
+    }
+
     void damageFile() {
+        damageFile(file -> true);
+    }
+
+    private void damageFile(Predicate<Path> isCandidate) {
         if (scenario.chance(20)) {
             machine.cutPower();
         }
         SimulatedDisk disk = machine.disk();
         List<Path> segments = Census.segmentFiles(disk);
-        scenario.anyOf(segments)
+        scenario.anyOf(segments.stream().filter(isCandidate).toList())
                 .ifPresent(segment -> inflict(() -> {
                     Path index = Path.of(segment.toString().replace(".log", scenario.oneOf(".index", ".timeindex")));
                     Path file = scenario.chance(15) && disk.exists(index) ? index : segment;

@@ -158,6 +158,15 @@ record LogReaders(World world) {
         Replay replay = replay(topic.name());
         Set<ModelMessage> read =
                 replay.received.stream().map(each -> each.checkIn(topic)).collect(Collectors.toSet());
+        if (topic.isOnHold()
+                && world.machine
+                        .ask(broker -> broker.retentionHold().warning())
+                        .toOptional()
+                        .flatMap(warning -> warning)
+                        .isEmpty()) {
+            topic.endHold();
+        }
+        new ModelCompaction(topic).checkRead(read);
         if (replay.isComplete && topic.isCompactable()) {
             world.applyRules();
             new ModelCompaction(topic).checkReplay(read, replay.ends, startMillis);

@@ -7,7 +7,6 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.broker.Broker;
-import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeduplicationId;
@@ -52,9 +51,20 @@ final class Publishers {
     /** Messages that are about to be published together. */
     record Draft(ModelTopic topic, int partition, List<ModelMessage> messages, Due due, Compression codec) {
         RecordBatch batch() {
-            BatchBuilder builder = new BatchBuilder(codec);
+            // The broker sees the create times in a compressed batch only if the topic is compacted.
+            BatchBuilder builder = new BatchBuilder(topic.rules().compaction().isPresent() ? codec : Compression.NONE);
             messages.forEach(message -> builder.add(toRecord(message)));
             return builder.build();
+        }
+
+        void stored(Published published) {
+            long offset = published.offset();
+            for (ModelMessage message : messages) {
+                message.seenAt(offset++);
+                if (!published.isDuplicate()) {
+                    message.seenWithTime(published.appendTime().toEpochMilli());
+                }
+            }
         }
 
         void setPresence(Presence presence) {
@@ -95,14 +105,12 @@ final class Publishers {
         return DeduplicationId.parse("id", "id-" + world.nextId());
     }
 
-    private Draft draft(ModelTopic topic, int partition, int count, int bytes, long delayMillis) {
+    Draft draft(ModelTopic topic, int partition, int count, int bytes, long delayMillis) {
         List<ModelMessage> messages = new ArrayList<>();
         while (messages.size() < count) {
             messages.add(topic.add(partition, anyContent(topic, count, bytes), delayMillis));
         }
-        // The broker sees the create times in a compressed batch only if the topic is compacted.
-        Compression codec =
-                topic.rules().compaction().isPresent() && scenario.chance(30) ? Compression.LZ4 : Compression.NONE;
+        Compression codec = scenario.chance(30) ? Compression.LZ4 : Compression.NONE;
         return new Draft(topic, partition, messages, new Due.After(Duration.ofMillis(delayMillis)), codec);
     }
 
@@ -168,6 +176,13 @@ final class Publishers {
         }
     }
 
+    void publishTo(ModelTopic topic, int batches) {
+        for (int i = 0; i < batches; i++) {
+            Draft draft = draft(topic, 0, scenario.oneOf(1, 2, 4), 100, 0);
+            send(draft, draft.batch());
+        }
+    }
+
     void scheduleMany() {
         if (scenario.chance(10)) {
             Draft draft = draft(MANY_MESSAGES, 0, scenario.oneOf(4_000, 90_000));
@@ -220,46 +235,6 @@ final class Publishers {
                         id);
     }
 
-    /** Sends one batch twice as an idempotent producer. The model notices if it is stored twice. */
-    void publishIdempotently() {
-        Draft draft = draft(2, 100, 0);
-        long producer = world.nextId();
-        var request = new ProducerOpenRequest(
-                draft.topic.name(),
-                producer,
-                scenario.oneOf(OptionalInt.empty(), OptionalInt.of(0)),
-                OptionalInt.empty());
-        var opened =
-                world.call("open a producer", broker -> broker.batchPublisher().start(request));
-        Presence first = Presence.ABSENT;
-        for (int attempt = 0; opened.isOk() && attempt < 2; attempt++) {
-            RecordBatch batch = draft.batch();
-            batch.stampProducer(producer, opened.value().producer().epoch(), 0);
-            first = Collections.min(List.of(first, send(draft, batch)));
-        }
-        draft.setPresence(first);
-    }
-
-    /** Sends one batch twice as a Kafka producer, which may begin at any sequence number. */
-    void publishFromKafka() {
-        Draft draft = draft(2, 100, 0);
-        long producer = world.nextId();
-        int sequence = scenario.oneOf(0, 7, Integer.MAX_VALUE);
-        Presence first = Presence.ABSENT;
-        for (int attempt = 0; attempt < 2; attempt++) {
-            RecordBatch batch = draft.batch();
-            batch.stampProducer(producer, 0, sequence);
-            Presence told = send(
-                    draft,
-                    batch,
-                    broker -> broker.batchPublisher()
-                            .publishFromKafka(
-                                    broker.topics().describe(draft.topic.name()).topic(), draft.partition, batch));
-            first = Collections.min(List.of(first, told));
-        }
-        draft.setPresence(first);
-    }
-
     private Presence send(Draft draft, RecordBatch batch) {
         return send(
                 draft,
@@ -279,13 +254,7 @@ final class Publishers {
         if (reply.isOk() && reply.value().scheduleId().isPresent()) {
             cancellations.push(() -> cancel(draft, reply.value().scheduleId().get()));
         } else if (reply.isOk()) {
-            long offset = reply.value().offset();
-            for (ModelMessage message : draft.messages) {
-                message.seenAt(offset++);
-                if (!reply.value().isDuplicate()) {
-                    message.seenWithTime(reply.value().appendTime().toEpochMilli());
-                }
-            }
+            draft.stored(reply.value());
         }
         world.log("publish " + draft + ", " + batch.sizeInBytes() + " bytes: " + reply);
         return reply.presence();

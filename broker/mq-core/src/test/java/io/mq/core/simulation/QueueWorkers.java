@@ -28,7 +28,12 @@ final class QueueWorkers {
     private final Scenario scenario;
     private final List<Lease> held = new ArrayList<>();
 
-    record Lease(ModelGroup group, ModelMessage message, String token) {
+    record Lease(ModelGroup group, ModelMessage message, String token, int seeks) {
+        /** A seek ends all leases, also those that a prepared transaction holds. */
+        boolean isAfterLastSeek() {
+            return seeks == group.seeks();
+        }
+
         @Override
         public String toString() {
             return message.toString();
@@ -55,7 +60,16 @@ final class QueueWorkers {
         takeHeld().ifPresent(lease -> settle(List.of(lease), anyAction()));
     }
 
-    Optional<Lease> takeHeld() {
+    /** Returns a lease for a transaction. One that has been held may be lost by now. */
+    Optional<Lease> takeOrReceive() {
+        return scenario.chance(50)
+                ? takeHeld()
+                : scenario.anyOf(world.groups())
+                        .filter(ModelGroup::isQueue)
+                        .flatMap(group -> receive(group, 1).stream().findAny());
+    }
+
+    private Optional<Lease> takeHeld() {
         Optional<Lease> lease = scenario.anyOf(held);
         lease.ifPresent(held::remove);
         return lease;
@@ -86,7 +100,7 @@ final class QueueWorkers {
             group.receiveFailed();
         }
         List<Lease> leases = reply.toOptional().orElse(List.of()).stream()
-                .map(leased -> new Lease(group, read(group, leased.message()), leased.token()))
+                .map(leased -> new Lease(group, read(group, leased.message()), leased.token(), group.seeks()))
                 .toList();
         world.log("receive for " + group + ": " + (reply.isOk() ? leases : reply));
         Violation.require(leases.size() <= group.leasesMax(), "a pause or a limit is ignored", group);

@@ -8,6 +8,7 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
 import io.mq.core.simulation.model.TopicRules;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -31,6 +32,7 @@ final class Scenario {
     final int shards;
     final long freeBytesMin;
     final TopicRules defaultRules;
+    final Duration producerExpiration;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private final Map<String, String> settings = new TreeMap<>();
     private final int segmentBytes;
@@ -46,6 +48,7 @@ final class Scenario {
         freeBytesMin = has(Feature.FULL_DISK) && chance(40) ? 4 << 20 : 1 << 20;
         defaultRules = TopicRules.retaining(
                 TopicRules.UNLIMITED, has(Feature.NODE_WIDE_RETENTION) ? 10_000 : TopicRules.UNLIMITED);
+        producerExpiration = oneOf(Duration.ofSeconds(30), Duration.ofDays(7));
         chooseSettings();
     }
 
@@ -62,7 +65,7 @@ final class Scenario {
         settings.put("mq.storage.tier-cache-bytes", oneOf("20KiB", "1MiB"));
         settings.put("mq.delivery.tail-bytes-max", oneOf("0", "8KiB"));
         settings.put("mq.delivery.threads", oneOf("1", "4"));
-        settings.put("mq.producers.expiration", oneOf("30s", "7d"));
+        settings.put("mq.producers.expiration", producerExpiration.toSeconds() + "s");
         settings.put("mq.store.cleanup-interval", oneOf("2s", "10s"));
         settings.put("mq.snapshot.keep", oneOf("1", "2"));
         settings.put("mq.connections.timeout", "5s");

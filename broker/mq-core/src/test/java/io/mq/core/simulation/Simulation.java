@@ -21,6 +21,8 @@ public final class Simulation {
     private final World world;
     private final Scenario scenario;
     private final Publishers publishers;
+    private final Producers producers;
+    private final Producers kafkaProducers;
     private final QueueWorkers workers;
     private final LogReaders readers;
     private final TransactionClients transactions;
@@ -37,6 +39,8 @@ public final class Simulation {
         scenario = new Scenario(seed);
         world = new World(scheduler, scenario);
         publishers = new Publishers(world);
+        producers = new Producers(world, publishers, false);
+        kafkaProducers = new Producers(world, publishers, true);
         workers = new QueueWorkers(world);
         readers = new LogReaders(world);
         transactions = new TransactionClients(world, publishers, workers);
@@ -46,6 +50,8 @@ public final class Simulation {
         backups = new Backups(world);
         disasters = new Disasters(world, backups, administrator, () -> {
             publishers.restart();
+            producers.restart();
+            kafkaProducers.restart();
             workers.restart();
             transactions.restart();
             coordinator.restart();
@@ -80,14 +86,14 @@ public final class Simulation {
         for (int i = 0; i < count; i++) {
             scenario.anyOf(operations).orElseThrow().run();
             world.checkDeletions();
-            disasters.ensureRunning();
+            reconnect();
         }
         world.endTransientFaults();
         if (scenario.chance(30)) {
             // Caches and open files can hide a loss.
             world.machine.cutPower();
         }
-        disasters.ensureRunning();
+        reconnect();
         disasters.resumeRetention();
         transactions.decideAll();
         if (scenario.has(Feature.GROUP_CONTROLS)) {
@@ -98,15 +104,25 @@ public final class Simulation {
         return count;
     }
 
+    /** Starts the node if it is down. The clients then repeat their last requests. */
+    private void reconnect() {
+        if (!world.machine.isRunning()) {
+            disasters.ensureRunning();
+            producers.reconnect();
+            kafkaProducers.reconnect();
+        }
+        disasters.ensureRunning();
+    }
+
     private void addClients() {
         add(40, publishers::publish);
         add(20, () -> world.sleep(scenario.oneOf(5, 100, 300, 1_000, 2_500)));
         add(4, onTopic(readers::fetch));
-        add(3, publishers::publishIdempotently, Feature.IDEMPOTENT_PRODUCERS);
+        add(3, producers::work, Feature.IDEMPOTENT_PRODUCERS);
         add(8, publishers::publishWithId, Feature.DEDUPLICATION);
         add(5, publishers::repeatId, Feature.DEDUPLICATION);
         add(2, publishers::publishBacklog, Feature.PRIORITIES, Feature.QUEUE_GROUPS);
-        add(3, publishers::publishFromKafka, Feature.KAFKA);
+        add(3, kafkaProducers::work, Feature.KAFKA);
         add(3, onTopic(coordinator::work), Feature.KAFKA);
         add(3, onTopic(readers::readAll), Feature.COMPACTION);
         add(1, publishers::scheduleMany, Feature.DELAY, Feature.LARGE_BATCHES);
@@ -151,6 +167,12 @@ public final class Simulation {
         add(1, faults::mountWrongStore, Feature.STORE_ERRORS, Feature.DAMAGED_OBJECTS);
         add(2, faults::stepClock, Feature.CLOCK_STEPS);
         add(1, faults::damageFile, Feature.DAMAGED_FILES);
+        add(
+                2,
+                onTopic(topic -> faults.damageCleanedSegment(topic, publishers)),
+                Feature.DAMAGED_FILES,
+                Feature.COMPACTION,
+                Feature.SNAPSHOTS);
         add(2, faults::damageObject, Feature.DAMAGED_OBJECTS);
         add(1, disasters::loseState, Feature.RECOVER);
         add(1, disasters::restore, Feature.RESTORE, Feature.SNAPSHOTS);

@@ -51,8 +51,8 @@ final class TransactionClients {
         void ended(Presence presence) {
             drafts.forEach(draft -> draft.setPresence(presence));
             if (presence != Presence.ABSENT) {
-                // Not confirmed, because a seek may have replaced the lease while the transaction was prepared.
-                lease.ifPresent(held -> held.group().acked(held.message(), false));
+                lease.ifPresent(held -> held.group()
+                        .acked(held.message(), presence == Presence.ACKNOWLEDGED && held.isAfterLastSeek()));
             }
         }
     }
@@ -72,7 +72,7 @@ final class TransactionClients {
             ids.put(first, publishers.newId().orElseThrow());
             ids.put(publishers.repeatIn(first.topic(), first.partition()), ids.get(first));
         }
-        return new Work(drafts, ids, workers.takeHeld());
+        return new Work(drafts, ids, workers.takeOrReceive());
     }
 
     void transact() {

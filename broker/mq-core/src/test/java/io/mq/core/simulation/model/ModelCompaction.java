@@ -73,6 +73,9 @@ public record ModelCompaction(ModelTopic topic) {
                         || missing.offset >= ends.get(missing.partition)) {
                     continue;
                 }
+                Violation.require(
+                        !missing.isHeld || missing.mayBeDestroyed, "compacted during the retention hold", missing);
+                missing.isRemoved = !missing.mayBeDestroyed;
                 // Damage is no excuse, because it would have failed the read.
                 value.ifPresent(last -> Violation.require(
                         last.offset > missing.offset, "an old value has come back", last + " without " + missing));
@@ -84,6 +87,14 @@ public record ModelCompaction(ModelTopic topic) {
                     checkReadersHadTime(missing, history);
                 }
             }
+        }
+    }
+
+    /** Checks any read of the topic, also one that has met damage. */
+    public void checkRead(Set<ModelMessage> read) {
+        for (ModelMessage message : read) {
+            Violation.require(!message.isRemoved, "a message is back after its compaction", message);
+            message.isHeld = topic.isOnHold();
         }
     }
 

@@ -38,6 +38,8 @@ public final class ModelGroup {
     /** The most messages that one call may lease, under the group's pause and limits. */
     private int leasesMax = Integer.MAX_VALUE;
 
+    private int seeks;
+
     public ModelGroup(String name, ModelTopic topic, Options options) {
         this.name = name;
         this.topic = topic;
@@ -111,12 +113,17 @@ public final class ModelGroup {
 
     /** Records a confirmed seek to the oldest message. */
     public void rewound() {
+        seeks++;
         topic.applyRules();
         rollBack(0);
         for (Status status : statuses.values()) {
             status.mayBeDroppedBeforeSeek = status.mayBeDropped;
             status.mayBeDropped = false;
         }
+    }
+
+    public int seeks() {
+        return seeks;
     }
 
     void rollBack(long stamp) {

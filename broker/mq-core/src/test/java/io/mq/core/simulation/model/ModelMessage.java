@@ -70,6 +70,10 @@ public final class ModelMessage {
     /** The message is a tombstone that compaction may have removed without a later message of its key. */
     boolean mayBePurged;
 
+    /** A reader has seen that compaction has removed the message. Only a restore or recovery may bring it back. */
+    boolean isRemoved;
+    /** A reader has got the message during the current retention hold. */
+    boolean isHeld;
     /** A fault has hit some copy. */
     boolean mayBeDamaged;
 
@@ -105,6 +109,7 @@ public final class ModelMessage {
                 presence != Presence.ABSENT,
                 "a refused, cancelled or uncommitted message is visible",
                 this + " at " + seen);
+
         mayBeAppended |= isDue();
         Violation.require(mayBeAppended, "a scheduled message is early", this);
         if (presence == Presence.UNKNOWN) {

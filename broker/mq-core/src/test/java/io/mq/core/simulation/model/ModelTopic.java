@@ -29,6 +29,7 @@ public final class ModelTopic {
 
     private TopicRules rules;
     private int id;
+    private boolean isOnHold;
 
     /** @param isCompactable whether the topic may be compacted at some time, and therefore has no conflicting feature */
     public ModelTopic(ModelClock clock, String name, int id, int partitions, boolean isCompactable, TopicRules rules) {
@@ -142,6 +143,22 @@ public final class ModelTopic {
 
     private static long storedBytesMax(ModelMessage message) {
         return message.content.bytes() + (long) OVERHEAD_BYTES;
+    }
+
+    /** Records the start of the node after a restore or recovery. */
+    public void beginHold() {
+        endHold();
+        isOnHold = true;
+        messages().forEach(message -> message.isRemoved = false);
+    }
+
+    public void endHold() {
+        isOnHold = false;
+        messages().forEach(message -> message.isHeld = false);
+    }
+
+    public boolean isOnHold() {
+        return isOnHold;
     }
 
     /** Checks a start offset that mq reports. */
