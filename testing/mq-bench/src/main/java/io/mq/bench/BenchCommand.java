@@ -1,6 +1,7 @@
 package io.mq.bench;
 
 import io.mq.bench.calls.CallsCommand;
+import io.mq.bench.churn.ChurnCommand;
 import io.mq.bench.delivery.DeliveryCommand;
 import io.mq.bench.delivery.FiltersCommand;
 import io.mq.bench.echo.StreamCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.ScopeType;
             AllocationCommand.class,
             NeighboursCommand.class,
             ScaleCommand.class,
+            ChurnCommand.class,
             SecurityCommand.class,
             SecuredStartCommand.class,
             GroupsCommand.class,

@@ -36,6 +36,7 @@ class BenchCommandTest {
         "latency, --rate, 0",
         "scale, --partitions, 1",
         "scale, --subscriptions, 1",
+        "churn, --gc-minutes, 0",
         "queues, --runs, 0",
         "queue-state, --messages, 1",
         "delayed, --batch, 0",

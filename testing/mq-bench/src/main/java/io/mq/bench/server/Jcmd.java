@@ -10,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs the JDK's jcmd tool, which sends diagnostic commands to a local JVM. */
-record Jcmd(Path executable) {
+public record Jcmd(Path executable) {
 
     /** Finds jcmd in the running JDK. Returns empty on a JRE, which does not include it. */
-    static Optional<Jcmd> find() {
+    public static Optional<Jcmd> find() {
         return Optional.of(Path.of(System.getProperty("java.home"), "bin", "jcmd"))
                 .filter(Files::isExecutable)
                 .map(Jcmd::new);
@@ -22,6 +22,11 @@ record Jcmd(Path executable) {
     /** Runs a full GC in the given JVM and waits for it to finish. */
     void collectGarbage(long pid) throws IOException {
         run(pid, "GC.run");
+    }
+
+    /** Returns the summary of Native Memory Tracking, in KiB. The JVM must have been started with it. */
+    public String nativeMemory(long pid) throws IOException {
+        return run(pid, "VM.native_memory summary");
     }
 
     /** Starts the JMX agent that accepts only local clients, and returns its URL. */
