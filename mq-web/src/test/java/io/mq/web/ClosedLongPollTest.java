@@ -6,13 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.Leadership;
 import io.mq.core.tls.OpenSsl;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,9 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A queue receive must not use a delivery attempt after its client has disconnected. */
+/** A queue receive must not use a delivery attempt after its client has disconnected, but answers a half-close. */
 @Tag("slow")
 class ClosedLongPollTest {
 
@@ -78,6 +84,71 @@ class ClosedLongPollTest {
         publish();
 
         assertThat(call("POST", receive, WAIT)).contains("\"attempt\":1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, false, HTTP/1.1",
+        "false, false, HTTP/1.0",
+        "false, true, HTTP/1.1",
+        "false, true, HTTP/1.0",
+        "true, false, HTTP/1.1"
+    })
+    void clientThatHalfClosesIsServed(boolean isForwarded, boolean isTls, String version) throws IOException {
+        int port = (isForwarded ? follower : leader).address().getPort();
+
+        new HalfClosingClient(isTls ? tls : SocketFactory.getDefault(), port, "", version).check();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void closeOrResetEndsThePollWithoutAMessage(boolean isTls, boolean isReset) throws IOException {
+        try (Socket client = poll(leader, isTls)) {
+            client.setSoLinger(isReset, 0);
+        }
+
+        awaitPolls(0);
+    }
+
+    @Test
+    void pipelinedRequestAsShortAsATlsAlertIsAnswered() throws IOException {
+        try (Socket client = poll(leader, true)) {
+            write(client, "GET /api/v1/topics/none HTTP/1.0\r\n\r\n");
+
+            publish();
+
+            assertThat(client.getInputStream().readAllBytes())
+                    .asString(UTF_8)
+                    .startsWith("HTTP/1.1 200")
+                    .contains("\"attempt\":1", "}HTTP/1.1 404");
+        }
+    }
+
+    @Test
+    void requestInOnePacketWithATlsHalfCloseIsAnswered() throws IOException {
+        AtomicBoolean isNextFlushSkipped = new AtomicBoolean();
+        Socket tcp = new Socket(leader.address().getAddress(), leader.address().getPort()) {
+            @Override
+            public OutputStream getOutputStream() throws IOException {
+                return new BufferedOutputStream(super.getOutputStream()) {
+                    @Override
+                    public synchronized void flush() throws IOException {
+                        if (!isNextFlushSkipped.getAndSet(false)) {
+                            super.flush();
+                        }
+                    }
+                };
+            }
+        };
+        try (var client = (SSLSocket) ((SSLSocketFactory) tls).createSocket(tcp, "localhost", tcp.getPort(), true)) {
+            client.startHandshake();
+            isNextFlushSkipped.set(true);
+            write(client, "GET /api/v1/topics/none HTTP/1.0\r\n\r\n");
+
+            client.shutdownOutput();
+
+            assertThat(client.getInputStream().readAllBytes()).asString(UTF_8).contains("TOPIC_NOT_FOUND");
+        }
     }
 
     @Test

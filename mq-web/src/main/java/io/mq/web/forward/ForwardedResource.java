@@ -31,6 +31,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -98,13 +99,17 @@ public class ForwardedResource {
                         new HttpForwarder.Request(request.getMethod(), target.toString(), headers(request), body),
                         leadership,
                         responder.exchange()))
-                .thenCompose(leaderResponse -> {
+                .<Response>thenCompose(leaderResponse -> {
                     if (leaderResponse.body().length() < 0
                             || leaderResponse.body().length() > ForwardedBody.HELD_BYTES) {
                         responder.exchange().responseMemory().resize(ForwardedBody.HELD_BYTES);
                     }
                     return responder.stream(head(leaderResponse, base, origin), leaderResponse.body());
-                });
+                })
+                // JAX-RS would log a stack trace when it writes the error to a client that has left.
+                .exceptionallyCompose(failure -> responder.exchange().isClosed()
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns the headers to forward. For an authenticated request, they include the caller's identity. */

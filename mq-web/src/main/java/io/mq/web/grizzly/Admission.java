@@ -49,7 +49,7 @@ final class Admission {
     }
 
     Exchange begin(FilterChainContext filters, HttpRequestPacket request, HttpContent first) {
-        Exchange exchange = exchanges.begin(GrizzlyChannel.of(request));
+        Exchange exchange = exchanges.begin(GrizzlyChannel.of(request, filters.getFilterChain()));
         request.setAttribute(Exchange.ATTRIBUTE, exchange);
         connections.refusal(filters.getConnection()).ifPresent(refusal -> {
             exchange.refuse(refusal);

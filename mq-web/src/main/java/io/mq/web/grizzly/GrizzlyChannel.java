@@ -6,15 +6,20 @@ import jakarta.servlet.ServletRequestWrapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import org.glassfish.grizzly.Closeable;
 import org.glassfish.grizzly.Connection;
+import org.glassfish.grizzly.filterchain.FilterChain;
+import org.glassfish.grizzly.http.HttpCodecFilter;
 import org.glassfish.grizzly.http.HttpRequestPacket;
+import org.glassfish.grizzly.http.HttpResponsePacket;
 import org.glassfish.grizzly.http.server.Request;
 import org.glassfish.grizzly.nio.NIOConnection;
 import org.glassfish.grizzly.ssl.SSLUtils;
 
 /** @param stream the connection itself for an HTTP/1 request, or the stream for an HTTP/2 request */
-public record GrizzlyChannel(Connection<?> connection, Closeable stream) implements ClientChannel {
+public record GrizzlyChannel(Connection<?> connection, Closeable stream, FilterChain chain, HttpResponsePacket response)
+        implements ClientChannel {
 
     /** By default, Grizzly queues megabytes on the heap for a client that does not read. */
     private static final int QUEUED_BYTES_MAX = 64 << 10;
@@ -22,10 +27,12 @@ public record GrizzlyChannel(Connection<?> connection, Closeable stream) impleme
     /** The largest size of the encrypted alerts with which a client ends TLS. Java sends two of 40 bytes each. */
     private static final int TLS_CLOSE_BYTES_MAX = 96;
 
-    static GrizzlyChannel of(HttpRequestPacket request) {
+    static GrizzlyChannel of(HttpRequestPacket request, FilterChain chain) {
         return new GrizzlyChannel(
                 request.getConnection(),
-                request.getProcessingState().getHttpContext().getCloseable());
+                request.getProcessingState().getHttpContext().getCloseable(),
+                chain,
+                request.getResponse());
     }
 
     /**
@@ -37,7 +44,7 @@ public record GrizzlyChannel(Connection<?> connection, Closeable stream) impleme
             return behind(wrapper.getRequest());
         }
         Request grizzly = (Request) get(get(request, "getUnwrappedCoyoteRequest"), "getCoyoteRequest");
-        GrizzlyChannel channel = of(grizzly.getRequest());
+        GrizzlyChannel channel = of(grizzly.getRequest(), grizzly.getContext().getFilterChain());
         channel.connection.setMaxAsyncWriteQueueSize(QUEUED_BYTES_MAX);
         return channel;
     }
@@ -52,22 +59,37 @@ public record GrizzlyChannel(Connection<?> connection, Closeable stream) impleme
     }
 
     @Override
-    public boolean hasClientClosed() {
+    public Optional<Prober> checkForClose() {
         if (stream != connection
                 || !(connection instanceof NIOConnection nio && nio.getChannel() instanceof SocketChannel socket)) {
-            return false;
+            return Optional.empty();
         }
         try {
-            int unreadBytes = socket.socket().getInputStream().available();
-            if (unreadBytes > 0) {
-                // Anything but an alert is a pipelined request, which must stay unread.
-                return unreadBytes <= TLS_CLOSE_BYTES_MAX && SSLUtils.getSSLEngine(connection) != null;
+            if (!hasInputEnded(socket)) {
+                return Optional.empty();
             }
-            // If a pipelined request arrives just now, it loses a byte, so the connection must end in that case too.
-            return socket.read(ByteBuffer.allocate(1)) != 0;
+            // The other protocol is AJP, whose proxies do not half-close.
+            if (chain.indexOfType(HttpCodecFilter.class) >= 0) {
+                return Optional.of(EarlyResponseBytes.attach(nio, chain, response));
+            }
+            terminate();
         } catch (IOException e) {
-            return true;
+            terminate();
         }
+        return Optional.empty();
+    }
+
+    private boolean hasInputEnded(SocketChannel socket) throws IOException {
+        int unreadBytes = socket.socket().getInputStream().available();
+        if (unreadBytes > 0) {
+            // Anything but an alert is a pipelined request. Both must stay unread.
+            return unreadBytes <= TLS_CLOSE_BYTES_MAX && SSLUtils.getSSLEngine(connection) != null;
+        }
+        int readBytes = socket.read(ByteBuffer.allocate(1));
+        if (readBytes > 0) {
+            throw new IOException("data has arrived just now, and has lost a byte");
+        }
+        return readBytes < 0;
     }
 
     @Override

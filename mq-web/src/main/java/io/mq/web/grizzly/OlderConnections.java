@@ -51,7 +51,7 @@ final class OlderConnections extends HttpServerProbe.Adapter {
                 chain.set(place, filter);
             }
         }
-        Exchange exchange = exchanges.begin(GrizzlyChannel.of(packet));
+        Exchange exchange = exchanges.begin(GrizzlyChannel.of(packet, chain));
         packet.setAttribute(Exchange.ATTRIBUTE, exchange);
         if (lacksTls || !request.getInputBuffer().isFinished()) {
             exchange.refuse(BrokerException.of(Reason.BROKER_BUSY, "this node has just started; send the request again")

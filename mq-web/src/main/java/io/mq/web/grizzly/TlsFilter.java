@@ -23,6 +23,7 @@ import org.glassfish.grizzly.filterchain.NextAction;
 import org.glassfish.grizzly.memory.Buffers;
 import org.glassfish.grizzly.nio.transport.TCPNIOTransport;
 import org.glassfish.grizzly.ssl.SSLBaseFilter;
+import org.glassfish.grizzly.ssl.SSLConnectionContext;
 import org.glassfish.grizzly.ssl.SSLEngineConfigurator;
 import org.glassfish.grizzly.ssl.SSLUtils;
 
@@ -99,6 +100,18 @@ public final class TlsFilter extends SSLBaseFilter {
             sendAlert(filters);
             throw e;
         }
+    }
+
+    /** Passes on a request that arrives in one read with a TLS 1.3 half-close. Grizzly would drop it. */
+    @Override
+    protected NextAction unwrapAll(FilterChainContext filters, SSLConnectionContext ssl) throws SSLException {
+        Object encrypted = filters.getMessage();
+        NextAction next = super.unwrapAll(filters, ssl);
+        SSLEngine engine = ssl.getSslEngine();
+        Buffer decrypted = filters.getMessage();
+        return engine.isInboundDone() && !engine.isOutboundDone() && decrypted != encrypted && decrypted.hasRemaining()
+                ? filters.getInvokeAction()
+                : next;
     }
 
     /** Sends the pending TLS alert. The client would otherwise see only a closed connection. */

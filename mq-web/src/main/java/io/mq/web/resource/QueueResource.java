@@ -142,13 +142,13 @@ public class QueueResource {
                     }
                 })
                 .thenCompose(granted -> responder.after(leasedBatch.open()))
-                .thenCompose(messages -> {
-                    if (responder.exchange().closeIfDisconnected()) {
+                .thenCompose(messages -> responder.exchange().confirmClient().thenCompose(isConnected -> {
+                    if (!isConnected) {
                         leasedBatch.release();
                         return CompletableFuture.completedFuture(null);
                     }
                     return responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body));
-                });
+                }));
     }
 
     @POST

@@ -5,10 +5,12 @@ import io.mq.core.error.Reason;
 import jakarta.servlet.ServletRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -25,6 +27,17 @@ public final class Exchange {
     /** The memory that the servlet container and JAX-RS use for an open request, rounded up. */
     private static final int CONTEXT_BYTES = 64 << 10;
 
+    /**
+     * The ticks after a client's close at which it is probed. A TCP proxy may need three writes to pass a reset on. The
+     * remaining three probes are left for {@link #confirmClient}.
+     */
+    private static final Set<Integer> PROBE_TICKS = Set.of(0, 1, 2, 40);
+
+    /** Together, these pauses give a reset 100 ms to arrive, which covers a round trip within a continent. */
+    private static final int CONFIRM_PAUSES = 4;
+
+    private static final long CONFIRM_PAUSE_MILLIS = 25;
+
     private static final CompletableFuture<Void> SENT = CompletableFuture.completedFuture(null);
 
     private final Exchanges all;
@@ -36,11 +49,15 @@ public final class Exchange {
     private final CompletableFuture<Void> responding = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicInteger ticksSinceRefusal = new AtomicInteger();
+    private final AtomicInteger ticksWithProber = new AtomicInteger();
     private volatile BrokerException refusal;
     private volatile boolean isReceiving;
     private volatile boolean isEndless;
     private volatile boolean isClientWatched;
     private volatile Thread avoidedWorker;
+
+    /** Null until a watched client closes at least its sending side. */
+    private volatile ClientChannel.Prober prober;
 
     /** The response bytes that are queued for the socket. Guarded by {@code this}, as are the fields below. */
     private long unsentBytes;
@@ -137,26 +154,55 @@ public final class Exchange {
 
     /**
      * Cancels the call if the client disconnects before the response begins. A client that closes only its sending side
-     * counts as disconnected, because TCP does not show the difference.
+     * is still connected.
      */
     public void cancelOnDisconnect(Future<?> call) {
         isClientWatched = true;
         var unused = closed.thenRun(() -> call.cancel(true));
     }
 
-    /** Returns whether the client has disconnected, and if so, ends the exchange without waiting for the next tick. */
-    public boolean closeIfDisconnected() {
+    /**
+     * Finds out whether the client of {@link #cancelOnDisconnect} can still receive a response, and otherwise ends the
+     * exchange. The future is already complete unless the client has to be probed. It then completes on a worker thread.
+     */
+    public CompletableFuture<Boolean> confirmClient() {
+        return confirmClient(CONFIRM_PAUSES);
+    }
+
+    private CompletableFuture<Boolean> confirmClient(int pausesLeft) {
+        if (closeIfDisconnected(pausesLeft > 0) || prober == null || pausesLeft == 0) {
+            return CompletableFuture.completedFuture(!isClosed());
+        }
+        return CompletableFuture.completedFuture(pausesLeft - 1)
+                .thenComposeAsync(
+                        this::confirmClient,
+                        CompletableFuture.delayedExecutor(CONFIRM_PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor()));
+    }
+
+    private boolean closeIfDisconnected(boolean isProbeDue) {
+        if (isClientWatched && channel.isOpen() && needsProbing()) {
+            if (isProbeDue) {
+                prober.probe();
+            }
+            if (prober.isClientGone()) {
+                abort();
+            }
+        }
         if (!channel.isOpen()) {
             close();
-        } else if (isClientWatched && hasWaitingClientClosed()) {
-            abort();
         }
         return isClosed();
     }
 
     /** The lock holds back the response, after which the client may send its next request. */
-    private synchronized boolean hasWaitingClientClosed() {
-        return !responding.isDone() && !isResponseComplete && channel.hasClientClosed();
+    private synchronized boolean needsProbing() {
+        if (responding.isDone() || isResponseComplete) {
+            return false;
+        }
+        if (prober == null) {
+            prober = channel.checkForClose().orElse(null);
+        }
+        return prober != null;
     }
 
     /**
@@ -275,7 +321,7 @@ public final class Exchange {
         if (refusal != null) {
             ticksSinceRefusal.incrementAndGet();
         }
-        if (closeIfDisconnected()) {
+        if (closeIfDisconnected(PROBE_TICKS.contains(prober == null ? 0 : ticksWithProber.incrementAndGet()))) {
             return;
         }
         if (isReceiving

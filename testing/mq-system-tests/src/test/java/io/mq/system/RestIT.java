@@ -13,6 +13,7 @@ import io.mq.client.Producer;
 import io.mq.client.StartFrom;
 import io.mq.client.TopicPartition;
 import io.mq.testkit.process.ServerProcess;
+import io.mq.web.HalfClosingClient;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
@@ -29,12 +30,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the REST API of the real server. */
 @ExtendWith(SharedServer.class)
@@ -81,6 +84,14 @@ class RestIT {
                         .formatted(option, server.httpUrl(), option));
 
         assertThat(run.output()).contains(protocol + " 100", protocol + " 201");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1", "HTTP/1.0"})
+    void clientThatHalfClosesIsServed(String version) throws Exception {
+        int port = URI.create(server.httpUrl()).getPort();
+
+        new HalfClosingClient(SocketFactory.getDefault(), port, "", version).check();
     }
 
     @Test
