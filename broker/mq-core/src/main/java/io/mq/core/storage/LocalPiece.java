@@ -8,11 +8,20 @@ record LocalPiece(SegmentLog log, LogSegment segment, long nextOffset, long byte
 
     @Override
     public boolean isOlderThan(long timeMillis) {
-        return log.times().timeAfter(segment) < timeMillis && !hasRecordFrom(timeMillis);
+        return lastTimeMillis() < timeMillis && !hasRecordFrom(timeMillis);
+    }
+
+    /** Prefers a closed segment's own last record, because in a quiet log the next one can be much younger. */
+    private long lastTimeMillis() {
+        return segment.baseOffset() == log.activeBaseOffset()
+                ? log.maxTimeMillis()
+                : log.times()
+                        .findAppendTime(nextOffset - 1)
+                        .orElseGet(() -> log.times().timeAfter(segment));
     }
 
     /**
-     * Returns whether this segment has a record appended at or after the given time. Checking the next segment's first
+     * Returns whether this segment has a record appended at or after the given time. Checking the last record's
      * timestamp is not enough, because the clock may have moved backwards.
      */
     private boolean hasRecordFrom(long timeMillis) {

@@ -47,7 +47,7 @@ class RetentionTest {
     @Test
     void segmentIsKeptUntilAllItsRecordsHaveExpired() throws IOException {
         Duration age = Duration.ofSeconds(1);
-        long lastOfFirst = SEGMENT_RECORDS;
+        long lastOfFirst = SEGMENT_RECORDS - 1;
         assertThat(newStart(age, TopicConfig.UNLIMITED, at(lastOfFirst + 1000))).isZero();
         assertThat(newStart(age, TopicConfig.UNLIMITED, at(lastOfFirst + 1001))).isEqualTo(SEGMENT_RECORDS);
     }

@@ -25,10 +25,12 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.NodeReport;
 import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.storage.Retention;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -363,6 +365,29 @@ class CleanerTest {
         fixture.publish(record("d", "1"));
         fixture.compactAfter(DAY);
         assertThat(fixture.log().closedSegments()).hasSize(2);
+    }
+
+    @Test
+    void laterMessageDoesNotProlongTheRetentionOfAClosedSegment() throws IOException {
+        assertFirstOfTwoMessagesExpiresInTime(Duration.ofSeconds(1));
+    }
+
+    private void assertFirstOfTwoMessagesExpiresInTime(Duration lagMax) throws IOException {
+        Duration retention = Duration.ofSeconds(25);
+        fixture.create(TopicConfig.DEFAULTS
+                .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT_DELETE)
+                .with(TopicSetting.RETENTION, retention)
+                .with(TopicSetting.COMPACTION_LAG_MAX, lagMax));
+        fixture.publish(record("a", "1"));
+        fixture.compactAfter(Duration.ofSeconds(20));
+        fixture.publish(record("b", "1"));
+        fixture.compactAfter(Duration.ofSeconds(5));
+        Instant now = fixture.node.broker().clock().latest().instant();
+
+        assertThat(Retention.newStart(fixture.log(), retention, TopicConfig.UNLIMITED, now))
+                .isZero();
+        assertThat(Retention.newStart(fixture.log(), retention, TopicConfig.UNLIMITED, now.plusMillis(1)))
+                .isOne();
     }
 
     @Test
