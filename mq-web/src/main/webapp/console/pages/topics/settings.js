@@ -17,7 +17,8 @@ const limit = size => (size === 0 ? 'unlimited' : bytes(size));
 const PARTITIONS = {
   name: 'partitions',
   label: 'Partitions',
-  hint: 'Can grow, but not shrink. Keys then move, so their new messages can overtake unprocessed ones.',
+  hint: 'Can grow, but not shrink. Keys then move, so their new messages can overtake unprocessed ones. '
+    + 'With compaction, tombstones then miss the old values.',
 };
 
 const CONFIG = [

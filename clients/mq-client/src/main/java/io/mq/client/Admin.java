@@ -95,6 +95,9 @@ public final class Admin {
     /**
      * Adds partitions to a topic or changes its settings. Settings that are empty keep their current values.
      *
+     * <p>Adding partitions moves keys, so a key's new messages can overtake its unprocessed ones. In a compacted topic,
+     * a moved key's updates and tombstones no longer remove its old value.
+     *
      * @param partitions the new number of partitions, which cannot be lower than the current number; empty for no
      *     change
      */

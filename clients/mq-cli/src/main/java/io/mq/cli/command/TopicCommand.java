@@ -6,6 +6,7 @@ import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -226,10 +227,28 @@ public record TopicCommand(CliInvocation call) {
             description = "Change settings. Omitted settings keep their values.")
     void alter(@Parameters(paramLabel = "TOPIC") String name, @Mixin Settings settings) {
         OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --retention 7d");
-        call.confirmTarget("Change topic '" + name + "'");
+        if (addsCompactedPartitions(name, settings)) {
+            call.shell()
+                    .printStatus(
+                            "Adding partitions to a compacted topic moves keys. Their updates and tombstones then no longer remove their old values.");
+            call.confirm("Add partitions to topic '" + name + "'");
+        } else {
+            call.confirmTarget("Change topic '" + name + "'");
+        }
         call.done(
                 call.rest().send("PATCH", Route.of("topics", name), settings.toJson()),
                 "Changed topic '" + name + "'.");
+    }
+
+    private boolean addsCompactedPartitions(String name, Settings settings) {
+        if (settings.partitions == null) {
+            return false;
+        }
+        Json topic = call.rest().get(Route.of("topics", name));
+        String policy = Objects.requireNonNullElse(
+                settings.cleanupPolicy, topic.object("config").text("cleanupPolicy"));
+        return policy.startsWith("compact")
+                && settings.partitions > topic.objects("partitions").size();
     }
 
     @Command(

@@ -25,6 +25,8 @@ import io.mq.core.state.compaction.CompactionRules;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -40,6 +42,8 @@ import java.util.function.Function;
  * <p>Thread-safe and non-blocking.
  */
 public final class Topics {
+
+    private static final Logger LOG = System.getLogger(Topics.class.getName());
 
     private final Shards shards;
     private final StateView state;
@@ -154,7 +158,18 @@ public final class Topics {
     public CompletableFuture<Topic> alter(String name, int partitions, TopicConfig change) {
         Topic topic = validateChange(name, partitions, change);
         return journal.submit(new AlterTopicCommand(topic.id(), partitions, change, hasTaggedSettings()))
-                .thenCompose(altered -> propagator.put(altered).thenApply(reported -> altered));
+                .thenCompose(altered -> {
+                    if (partitions > topic.partitions()) {
+                        // The response to Kafka's CreatePartitions cannot carry a warning.
+                        LOG.log(
+                                altered.config().isCompacted() ? Level.WARNING : Level.INFO,
+                                "Topic ''{0}'' now has {1} partitions: {2}",
+                                name,
+                                Integer.toString(partitions),
+                                effectOfMorePartitions(altered));
+                    }
+                    return propagator.put(altered).thenApply(reported -> altered);
+                });
     }
 
     /** Returns the unchanged topic, or throws if {@link #alter} would reject the request immediately. */
@@ -174,8 +189,17 @@ public final class Topics {
     public Optional<String> partitionsWarning(String name, int partitions) {
         return state.topic(name)
                 .filter(topic -> partitions > topic.partitions())
-                .map(topic -> "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
-                        + " if their order matters, pause the producers until every group has caught up");
+                .map(Topics::effectOfMorePartitions);
+    }
+
+    private static String effectOfMorePartitions(Topic topic) {
+        return topic.config().isCompacted()
+                ? "adding partitions moves keys, and compaction works within a partition: a moved key's updates and"
+                        + " tombstones no longer remove its old value, which readers may get last; publish a tombstone to"
+                        + " each moved key's old partition, and then its value again"
+                : "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
+                        + " if their order matters, pause the producers until every group has caught up."
+                        + " Once compaction is turned on, tombstones miss the messages in a key's old partition";
     }
 
     /** Returns whether the feature level allows a new topic to have the setting. */

@@ -12,6 +12,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.topic.Topics;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.CleanupPolicy;
@@ -27,8 +28,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +110,21 @@ class CompactedTopicTest {
         assertThat(broker.topics().describe("t").messages()).isZero();
         everyPath()
                 .forEach(path -> path.apply(record("", "an empty key is a key")).join());
+    }
+
+    @Test
+    void addingPartitionsWarnsOfTombstonesInTheResponseAndTheLog() {
+        String effect = "tombstones no longer remove";
+        assertThat(broker.topics().partitionsWarning("t", 3).orElseThrow()).contains(effect);
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger(Topics.class.getName());
+        logger.setFilter(line -> lines.add(new SimpleFormatter().formatMessage(line)));
+        try {
+            broker.topics().alter("t", 3, TopicConfig.DEFAULTS).join();
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(lines).anyMatch(line -> line.contains("'t' now has 3 partitions") && line.contains(effect));
     }
 
     @Test
