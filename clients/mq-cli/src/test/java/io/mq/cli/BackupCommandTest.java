@@ -16,6 +16,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +45,7 @@ class BackupCommandTest extends WithRecordingNode {
             message(5));
 
     private volatile List<Json> groups = List.of();
+    private volatile UnaryOperator<String> answers = uri -> ANSWERS.getOrDefault(uri, "{}");
 
     private static final class DamagedStreams extends MessageQueueServiceImplBase {
         @Override
@@ -76,9 +80,8 @@ class BackupCommandTest extends WithRecordingNode {
     @Override
     protected void respond(HttpExchange exchange) throws IOException {
         String uri = exchange.getRequestURI().toString();
-        String body = uri.startsWith("/api/v1/groups?")
-                ? Json.of("summaries", groups).toString()
-                : ANSWERS.getOrDefault(uri, "{}");
+        String body =
+                uri.startsWith("/api/v1/groups?") ? Json.of("summaries", groups).toString() : answers.apply(uri);
         status = body.contains("CORRUPT_DATA") ? 500 : 200;
         responder = request -> body;
         super.respond(exchange);
@@ -112,6 +115,62 @@ class BackupCommandTest extends WithRecordingNode {
 
             assertThat(mq.run(save + " --skip-damaged").failed(0))
                     .contains("at offset 0", "at offset 3 to 4", "with 3 messages");
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    @Test
+    void keptMessagesAreSavedWhenRetentionOvertakesTheBackup() throws IOException {
+        AtomicLong start = new AtomicLong();
+        answers = uri -> switch (uri) {
+            case "/api/v1/topics/t" -> topic("delete", start.getAndSet(4), 5);
+            case MESSAGES + "?max=1000" -> message(0);
+            case MESSAGES + "?max=1000&offset=1" -> message(4);
+            case MESSAGES + "/kept?offset=1" -> message(2);
+            default -> "{}";
+        };
+        assertThat(save().failed(0)).contains("with 3 messages", "missed up to 2 messages", "offsets 1 to 3");
+    }
+
+    @Test
+    void backupOfAGrowingTopicEndsAfterARoundWithoutGapsIfTheNodeReportsNoLimit() throws IOException {
+        growByTwoInEachRound(offset -> Math.max(1, offset));
+        assertThat(save().failed(0)).contains("with 3 messages");
+    }
+
+    @Test
+    void backupFailsIfCompactionKeepsOvertakingIt() throws IOException {
+        growByTwoInEachRound(offset -> offset + 1);
+        assertThat(save().failed(1)).contains("compaction overtook", "--compaction-lag-min");
+        assertThat(mq.home().resolve("file")).doesNotExist();
+    }
+
+    /** @param survivor returns the offset of the first message at or after an offset */
+    private void growByTwoInEachRound(LongUnaryOperator survivor) {
+        AtomicLong end = new AtomicLong(2);
+        answers = uri -> {
+            if (uri.contains("?max=1000")) {
+                long offset = uri.contains("offset=") ? Long.parseLong(uri.replaceAll(".*=", "")) : 0;
+                return message(survivor.applyAsLong(offset));
+            }
+            return uri.endsWith("max=1")
+                    ? Json.of("endOffset", end.addAndGet(2)).toString()
+                    : topic("compact", 0, end.get());
+        };
+    }
+
+    private static String topic(String policy, long start, long end) {
+        return Json.of("name", "t")
+                .with("config", Json.of("cleanupPolicy", policy))
+                .with("partitions", List.of(Json.of("startOffset", start).with("endOffset", end)))
+                .toString();
+    }
+
+    private TestShell.Result save() throws IOException {
+        Server grpc = startGrpc();
+        try {
+            return mq.run("backup save t file --grpc 127.0.0.1:" + grpc.getPort());
         } finally {
             grpc.shutdownNow();
         }

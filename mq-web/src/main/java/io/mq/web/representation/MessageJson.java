@@ -235,7 +235,12 @@ public final class MessageJson {
             List<FetchedMessage> messages,
 
             @Schema(description = "True if the topic is compacted, which removes offsets; otherwise absent")
-            Boolean compacted) {
+            Boolean compacted,
+
+            @Schema(
+                    description =
+                            "In a compacted topic: no message at or after this offset has replaced an earlier one")
+            Long compactionLimit) {
 
         public static MessageList of(Fetched fetched, MessageBody body) {
             return new MessageList(
@@ -246,7 +251,8 @@ public final class MessageJson {
                     fetched.messages().stream()
                             .map(message -> FetchedMessage.of(fetched, message, body))
                             .toList(),
-                    fetched.topic().config().isCompacted() ? true : null);
+                    fetched.topic().config().isCompacted() ? true : null,
+                    fetched.topic().config().isCompacted() ? fetched.compactionLimit() : null);
         }
     }
 

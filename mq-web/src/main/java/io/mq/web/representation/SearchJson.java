@@ -86,7 +86,9 @@ public final class SearchJson {
                                     + " or a JSON field")
             List<String> missingFields,
 
-            @Schema(description = "Present if the filter may not mean what was intended")
+            @Schema(
+                    description =
+                            "Present if the filter may not mean what was intended, or messages were removed during the search")
             String warning) {
         public static FoundMessages of(Findings findings, MessageBody body, Optional<String> warning) {
             return new FoundMessages(
@@ -99,7 +101,7 @@ public final class SearchJson {
                     findings.cursor().orElse(null),
                     nullIfEmpty(findings.missing().headers()),
                     nullIfEmpty(findings.missing().fields()),
-                    warning.orElse(null));
+                    findings.warning().or(() -> warning).orElse(null));
         }
 
         private static List<String> nullIfEmpty(List<String> names) {

@@ -15,8 +15,16 @@ import java.util.Optional;
  * The position at which a search continues. The client holds the cursor, so any node can serve the next request.
  *
  * @param ranges the offsets that remain to be searched, indexed by partition
+ * @param compactionLimits the sum of the searched partitions' compaction limits when the search began, or {@link #UNKNOWN}
  */
-record Cursor(int topicId, Direction direction, List<Range> ranges) {
+record Cursor(int topicId, Direction direction, List<Range> ranges, long compactionLimits) {
+
+    /** No sum exceeds this, so compaction is not reported. */
+    static final long UNKNOWN = Long.MAX_VALUE;
+
+    Cursor(int topicId, Direction direction, List<Range> ranges) {
+        this(topicId, direction, ranges, UNKNOWN);
+    }
 
     /** @throws io.mq.core.error.BrokerException if the text is not a valid cursor for this topic and direction */
     static Cursor parse(String text, Topic topic, Direction direction) {
@@ -35,7 +43,8 @@ record Cursor(int topicId, Direction direction, List<Range> ranges) {
             return Optional.of(new Cursor(
                     in.nextInt(),
                     in.nextFlag() ? Direction.NEWEST : Direction.OLDEST,
-                    in.nextList(() -> new Range(in.nextLong(), in.nextLong()))));
+                    in.nextList(() -> new Range(in.nextLong(), in.nextLong())),
+                    in.hasNext() ? in.nextLong() : UNKNOWN));
         } catch (IllegalArgumentException | ArithmeticException | BufferUnderflowException e) {
             return Optional.empty();
         }
@@ -44,7 +53,8 @@ record Cursor(int topicId, Direction direction, List<Range> ranges) {
     String text() {
         ByteBuffer packed = Packer.pack(out -> out.add(topicId)
                 .add(direction == Direction.NEWEST)
-                .addAll(ranges, range -> out.add(range.from()).add(range.to())));
+                .addAll(ranges, range -> out.add(range.from()).add(range.to()))
+                .add(compactionLimits));
         return StandardCharsets.US_ASCII
                 .decode(Base64.getUrlEncoder().withoutPadding().encode(packed))
                 .toString();

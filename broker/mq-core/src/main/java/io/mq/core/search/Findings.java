@@ -16,9 +16,16 @@ import java.util.Optional;
  * @param unsearched the number of older messages that a tail request left unexamined when it stopped before finding the
  *     requested number of recent matches; otherwise 0
  * @param cursor the cursor for the next request; empty when the search is complete
+ * @param warning present if messages may have been removed before they could be examined
  */
 public record Findings(
-        List<Hit> hits, long scanned, long remaining, long unsearched, Optional<String> cursor, Missing missing) {
+        List<Hit> hits,
+        long scanned,
+        long remaining,
+        long unsearched,
+        Optional<String> cursor,
+        Missing missing,
+        Optional<String> warning) {
 
     /**
      * The names in the criteria that no examined message had. Empty unless the request examined messages and found none.

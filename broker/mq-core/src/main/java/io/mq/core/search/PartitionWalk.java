@@ -40,6 +40,7 @@ final class PartitionWalk {
     private TieredSegment confirmed;
 
     private boolean isRankedBySegment;
+    private boolean hasSkippedDeleted;
 
     PartitionWalk(
             PartitionId partition,
@@ -55,6 +56,12 @@ final class PartitionWalk {
         this.isBackward = direction == Direction.NEWEST;
         this.readBytes = readBytes;
         this.rest = new Range(Math.max(range.from(), log.start()), Math.min(range.to(), log.end()));
+        this.hasSkippedDeleted = range.size() > 0 && rest.from() > range.from();
+    }
+
+    /** Returns whether offsets of the range were deleted before the walk reached them. */
+    boolean hasSkippedDeleted() {
+        return hasSkippedDeleted;
     }
 
     PartitionId partition() {
@@ -150,6 +157,7 @@ final class PartitionWalk {
 
     private <T> ReadResult<T> skipIfGone(ReadResult<T> read) {
         if (read instanceof ReadResult.Deleted<T> deleted) {
+            hasSkippedDeleted = true;
             rest = new Range(
                     Math.max(rest.from(), deleted.range().start()),
                     Math.min(rest.to(), deleted.range().end()));

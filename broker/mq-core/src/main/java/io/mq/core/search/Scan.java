@@ -58,6 +58,8 @@ final class Scan {
     private long scannedBytes;
     private long foundBytes;
     private long spentNanos;
+    private boolean hasSkippedDeleted;
+    private boolean isOvertakenByCompaction;
 
     /** The cache miss that has ended this scan, or null. */
     private SegmentNotCachedException miss;
@@ -81,6 +83,25 @@ final class Scan {
 
     Findings.Missing missing() {
         return scanned > 0 && hits.isEmpty() ? missing.result() : Findings.Missing.NONE;
+    }
+
+    Optional<String> warning() {
+        if (isOvertakenByCompaction) {
+            return Optional.of(
+                    "the topic was compacted during the search, so keys that were updated meanwhile may be missing; search again");
+        }
+        return hasSkippedDeleted
+                ? Optional.of(
+                        "messages were deleted before they could be searched, for example by retention or a purge")
+                : Optional.empty();
+    }
+
+    /** Returns a number that grows whenever newer messages of the searched partitions may replace older ones. */
+    long compactionLimits() {
+        return IntStream.range(0, topic.partitions())
+                .filter(query::covers)
+                .mapToLong(partition -> state.compactionLimit(topic.partition(partition)))
+                .sum();
     }
 
     /** Throws the cache miss that has ended this scan, if any, so that the request is repeated after the download. */
@@ -134,10 +155,13 @@ final class Scan {
             }
             spentNanos = context.nanoClock().getAsLong() - beginNanos;
         }
+        hasSkippedDeleted |= walks.stream().anyMatch(PartitionWalk::hasSkippedDeleted);
+        isOvertakenByCompaction = compactionLimits() > cursor.compactionLimits();
         return new Cursor(
                 topic.id(),
                 cursor.direction(),
-                walks.stream().map(PartitionWalk::rest).toList());
+                walks.stream().map(PartitionWalk::rest).toList(),
+                cursor.compactionLimits());
     }
 
     private PartitionWalk walk(Cursor cursor, int partition) {

@@ -84,13 +84,18 @@ public final class Searches {
         List<Range> ranges = new ArrayList<>();
         return run(searchPermits, searching, query, () -> ranges.size() + cache.missedSegments(), topic -> {
             Scan scan = new Scan(state, context, topic, query, cache);
+            // A search with an end of the caller's choice is not meant to find the messages that have replaced others.
+            long limits = window.until().isPresent() || window.toOffset().isPresent()
+                    ? Cursor.UNKNOWN
+                    : scan.compactionLimits();
             Cursor rest = scan.advance(
                     query.cursor().isEmpty()
                             ? begin(
                                     topic,
                                     partition -> query.covers(partition) ? window : Window.ALL,
                                     direction,
-                                    ranges)
+                                    ranges,
+                                    limits)
                             : Cursor.parse(query.cursor(), topic, direction));
             if (scan.scanned() == 0) {
                 scan.rethrowMiss();
@@ -101,7 +106,8 @@ public final class Searches {
                     rest.remaining(),
                     0,
                     rest.remaining() == 0 ? Optional.empty() : Optional.of(rest.text()),
-                    scan.missing()));
+                    scan.missing(),
+                    scan.warning()));
         });
     }
 
@@ -125,7 +131,7 @@ public final class Searches {
         return run(tailPermits, tailing, query, cache::missedSegments, topic -> {
             Scan scan = new Scan(state, context, topic, query, cache);
             if (query.cursor().isEmpty()) {
-                return follow(topic, scan, everything(topic).beyond(), deadlineNanos);
+                return follow(topic, scan, everything(topic, scan).beyond(), deadlineNanos);
             }
             return follow(topic, scan, Cursor.parse(query.cursor(), topic, Direction.OLDEST), deadlineNanos)
                     .thenApply(findings -> {
@@ -204,12 +210,13 @@ public final class Searches {
         return topic;
     }
 
-    private Cursor everything(Topic topic) {
-        return begin(topic, partition -> Window.ALL, Direction.NEWEST, new ArrayList<>());
+    private Cursor everything(Topic topic, Scan scan) {
+        return begin(topic, partition -> Window.ALL, Direction.NEWEST, new ArrayList<>(), scan.compactionLimits());
     }
 
     /** @param ranges the ranges that were found before a cache miss; this method adds the rest */
-    private Cursor begin(Topic topic, IntFunction<Window> windows, Direction direction, List<Range> ranges) {
+    private Cursor begin(
+            Topic topic, IntFunction<Window> windows, Direction direction, List<Range> ranges, long compactionLimits) {
         try {
             for (int partition = ranges.size(); partition < topic.partitions(); partition++) {
                 ranges.add(windows.apply(partition).in(state.requireLog(topic, topic.partition(partition))));
@@ -217,7 +224,7 @@ public final class Searches {
         } catch (IOException e) {
             throw context.unreadable(e);
         }
-        return new Cursor(topic.id(), direction, ranges);
+        return new Cursor(topic.id(), direction, ranges, compactionLimits);
     }
 
     private CompletableFuture<Findings> newest(Query query, int downloadsMax) {
@@ -231,8 +238,8 @@ public final class Searches {
     }
 
     private Findings newest(Topic topic, Query query, CacheUse cache, int downloadsMax) {
-        Cursor stored = everything(topic);
         Scan scan = new Scan(state, context, topic, query, cache);
+        Cursor stored = everything(topic, scan);
         boolean mayWait = !cache.isThrashing() && cache.missedSegments() < downloadsMax;
         Cursor older = scan.advance(stored);
         if (mayWait) {
@@ -242,7 +249,13 @@ public final class Searches {
         Collections.reverse(hits);
         long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;
         return new Findings(
-                hits, scan.scanned(), 0, unsearched, Optional.of(stored.beyond().text()), scan.missing());
+                hits,
+                scan.scanned(),
+                0,
+                unsearched,
+                Optional.of(stored.beyond().text()),
+                scan.missing(),
+                scan.warning());
     }
 
     private CompletableFuture<Findings> follow(Topic topic, Scan scan, Cursor from, long deadlineNanos) {
@@ -252,7 +265,13 @@ public final class Searches {
                 || isDraining
                 || context.nanoClock().getAsLong() - deadlineNanos >= 0) {
             return CompletableFuture.completedFuture(new Findings(
-                    scan.hits(), scan.scanned(), rest.remaining(), 0, Optional.of(rest.text()), scan.missing()));
+                    scan.hits(),
+                    scan.scanned(),
+                    rest.remaining(),
+                    0,
+                    Optional.of(rest.text()),
+                    scan.missing(),
+                    scan.warning()));
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
         var unused = tailing.schedule(() -> pause.complete(null), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

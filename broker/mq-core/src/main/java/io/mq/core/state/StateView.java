@@ -12,6 +12,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.queue.DelayIndex;
@@ -125,6 +126,17 @@ public final class StateView {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the offset before which a partition's records may have replaced earlier ones, on any replica. */
+    public long compactionLimit(PartitionId partition) {
+        for (ShardState shard : shards) {
+            Optional<CompactionState> compaction = shard.compactions().find(partition);
+            if (compaction.isPresent()) {
+                return compaction.get().limit();
+            }
+        }
+        return 0;
     }
 
     /**

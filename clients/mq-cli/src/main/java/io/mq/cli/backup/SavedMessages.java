@@ -1,6 +1,7 @@
 package io.mq.cli.backup;
 
 import io.mq.cli.message.CliMessage;
+import io.mq.cli.message.EndOffsetTracker;
 import io.mq.cli.message.LogReader;
 import io.mq.cli.message.ReadSpec;
 import io.mq.cli.message.Sink;
@@ -12,7 +13,6 @@ import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.StopRequest;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,13 +32,12 @@ final class SavedMessages {
     private final Progress progress;
     private final Consumer<String> onDamage;
     private final Map<Integer, Long> startOffsets = new TreeMap<>();
+
+    /** The offset before which each partition has been saved. No entry until its kept messages have been read. */
     private final Map<Integer, Long> nextOffsets = new TreeMap<>();
 
-    /**
-     * The end offset of each partition whose kept messages have not been read yet. Kept messages are copies of
-     * unsettled messages that retention has deleted from the log.
-     */
-    private final Map<Integer, Long> pendingKeptReads = new LinkedHashMap<>();
+    /** Null until {@link #readInto} is called. */
+    private EndOffsetTracker ends;
 
     private long saved;
     private long savedBeforeStart;
@@ -56,41 +55,69 @@ final class SavedMessages {
         for (Json partition : topic.objects("partitions")) {
             int number = (int) partition.number("partition");
             startOffsets.put(number, partition.number("startOffset"));
-            pendingKeptReads.put(number, partition.number("endOffset"));
         }
     }
 
     void readInto(Sink file, StopRequest stop) {
         // Retention keeps running during the backup, so a message may move from the log to the kept messages at any
         // time. To miss none, wait until the first message arrives from a partition's log. Then save the kept messages
-        // with lower offsets, followed by that first message.
+        // with lower offsets, followed by that first message. Do the same whenever retention overtakes the backup.
+        ReadSpec spec = ReadSpec.whole(topic.text("name"));
+        ends = new EndOffsetTracker(rest, spec, topic, (partition, end) -> readKept(partition, end, file, stop));
         Sink log = message -> {
-            if (pendingKeptReads.remove(message.partition()) != null) {
+            if (!nextOffsets.containsKey(message.partition())) {
                 readKept(message.partition(), message.offset(), file, stop);
             }
             save(message, file);
             nextOffsets.put(message.partition(), message.offset() + 1);
         };
         try {
-            new LogReader(ReadSpec.whole(topic.text("name")), log, stop).read(rest, List.of(topic));
+            new LogReader(spec, log, stop).read(rest, List.of(ends));
         } catch (CorruptReadException e) {
             // Corruption ends a gRPC stream. Fall back to REST fetches, which report the corrupt offsets and can resume
             // after them.
-            for (Json partition : topic.objects("partitions")) {
-                int number = (int) partition.number("partition");
-                Route route = messagesOf(number).with("max", FETCH_MESSAGES_MAX);
-                fetch(route, number, nextOffsets.get(number), partition.number("endOffset"), log, stop);
+            startOffsets.keySet().forEach(partition -> fetchLog(partition, log, stop));
+        }
+        for (Json partition : topic.objects("partitions")) {
+            int number = (int) partition.number("partition");
+            if (!nextOffsets.containsKey(number)) {
+                readKept(number, partition.number("endOffset"), file, stop);
             }
         }
-        pendingKeptReads.forEach((partition, end) -> readKept(partition, end, file, stop));
+    }
+
+    private void fetchLog(int partition, Sink log, StopRequest stop) {
+        Route route = messagesOf(partition).with("max", FETCH_MESSAGES_MAX);
+        Sink tracked = message -> {
+            if (ends.admits(partition, message.offset(), message.timestamp())) {
+                log.accept(message);
+            }
+        };
+        Long next = nextOffsets.get(partition);
+        for (long end = ends.end(partition); end > 0; end = ends.end(partition)) {
+            fetch(route, partition, next, end, tracked, stop);
+            ends.skipTo(partition, end);
+            next = end;
+        }
     }
 
     private Route messagesOf(int partition) {
         return Route.of("topics", topic.text("name"), "partitions", partition, "messages");
     }
 
-    private void readKept(int partition, long toExclusive, Sink file, StopRequest stop) {
-        fetch(messagesOf(partition).below("kept"), partition, 0L, toExclusive, message -> save(message, file), stop);
+    /** Returns how many of the messages were still in the log when the backup began. */
+    private long readKept(int partition, long toExclusive, Sink file, StopRequest stop) {
+        long before = saved - savedBeforeStart;
+        Route kept = messagesOf(partition).below("kept");
+        fetch(
+                kept,
+                partition,
+                nextOffsets.getOrDefault(partition, 0L),
+                toExclusive,
+                message -> save(message, file),
+                stop);
+        nextOffsets.put(partition, toExclusive);
+        return saved - savedBeforeStart - before;
     }
 
     /** @param fromInclusive the first offset to read, or null to start at the oldest message */
@@ -101,6 +128,7 @@ final class SavedMessages {
                 List<CliMessage> page = rest.get(route.with("offset", next)).objects("messages").stream()
                         .map(message -> CliMessage.of(topic.text("name"), message.with("partition", partition)))
                         .toList();
+                ends.afterRead();
                 page.stream().filter(message -> message.offset() < toExclusive).forEach(sink::accept);
                 next = page.isEmpty() ? toExclusive : page.get(page.size() - 1).offset() + 1;
             } catch (CorruptReadException e) {
@@ -125,7 +153,7 @@ final class SavedMessages {
     }
 
     private long expected() {
-        return topic.number("messages") + savedBeforeStart;
+        return topic.number("messages") + savedBeforeStart + ends.addedOffsets();
     }
 
     long saved() {

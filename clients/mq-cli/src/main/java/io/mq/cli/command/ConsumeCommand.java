@@ -1,5 +1,6 @@
 package io.mq.cli.command;
 
+import io.mq.cli.message.EndOffsetTracker;
 import io.mq.cli.message.LogReader;
 import io.mq.cli.message.Position;
 import io.mq.cli.message.ProgramSink;
@@ -159,7 +160,10 @@ public final class ConsumeCommand implements Runnable {
         if (isQueue) {
             new QueueReader(spec, sink, shell).read(call.rest(), concurrency, isByPriority);
         } else {
-            new LogReader(spec, sink, shell.stop()).read(call.rest(), described);
+            List<EndOffsetTracker> ends = described.stream()
+                    .map(topic -> new EndOffsetTracker(call.rest(), spec, topic, EndOffsetTracker.Fallback.NONE))
+                    .toList();
+            new LogReader(spec, sink, shell.stop()).read(call.rest(), ends);
         }
     }
 

@@ -3,7 +3,6 @@ package io.mq.cli.message;
 import io.mq.cli.node.Grpc;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.shell.ExitException;
-import io.mq.cli.shell.Json;
 import io.mq.cli.shell.StopRequest;
 import io.mq.cli.shell.Units;
 import io.mq.client.ConsumedMessage;
@@ -45,11 +44,11 @@ public final class LogReader {
     }
 
     /**
-     * @param topics the topic descriptions returned by the node
+     * @param topics a tracker for each topic
      * @return the number of messages that the sink accepted
      */
-    public long read(RestClient rest, List<Json> topics) {
-        topics.forEach(topic -> ends.put(topic.text("name"), new EndOffsetTracker(rest, spec, topic)));
+    public long read(RestClient rest, List<EndOffsetTracker> topics) {
+        topics.forEach(topic -> ends.put(topic.topicName(), topic));
         return Grpc.with(rest, client -> {
             try (Consumer consumer = client.consumer(config())) {
                 stop.watch();
@@ -90,7 +89,9 @@ public final class LogReader {
     private boolean poll(Consumer consumer) {
         Map<TopicPartition, Long> next = new HashMap<>();
         long count = 0;
-        for (ConsumedMessage message : consumer.poll(POLL)) {
+        Iterable<ConsumedMessage> messages = consumer.poll(POLL);
+        ends.values().forEach(EndOffsetTracker::afterRead);
+        for (ConsumedMessage message : messages) {
             if (consumedCount + count == spec.messagesMax()) {
                 break;
             }

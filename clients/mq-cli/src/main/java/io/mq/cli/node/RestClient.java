@@ -51,6 +51,11 @@ public final class RestClient {
         return target;
     }
 
+    /** Shows a warning in the same way as those of the node. */
+    public void warn(String warning) {
+        warnings.accept(warning);
+    }
+
     public Json get(Route route) {
         return send("GET", route, null);
     }

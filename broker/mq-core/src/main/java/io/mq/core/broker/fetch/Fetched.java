@@ -13,8 +13,10 @@ import java.util.List;
  *
  * @param start the partition's oldest retained offset
  * @param end the offset that the partition's next message will get
+ * @param compactionLimit no message at or after this offset had replaced an earlier one when the fetch ended
  */
-public record Fetched(Topic topic, PartitionId partition, long start, long end, List<Message> messages) {
+public record Fetched(
+        Topic topic, PartitionId partition, long start, long end, long compactionLimit, List<Message> messages) {
 
     public record Message(long offset, Instant appendTime, Record record) {}
 
@@ -24,6 +26,7 @@ public record Fetched(Topic topic, PartitionId partition, long start, long end, 
                 page.partition(),
                 page.start(),
                 page.end(),
+                0,
                 page.messages().stream()
                         .map(kept -> new Message(kept.offset(), kept.appendTime(), kept.record()))
                         .toList());

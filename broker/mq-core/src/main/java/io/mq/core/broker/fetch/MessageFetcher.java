@@ -291,7 +291,7 @@ public final class MessageFetcher {
         }
         // The read hit the memory limit after some messages were read. Return those messages instead of the error.
         return new Step<>(
-                new Fetched(topic, id, log.start(), log.end(), messages),
+                new Fetched(topic, id, log.start(), log.end(), state.compactionLimit(id), messages),
                 messages.get(messages.size() - 1).offset() + 1);
     }
 
@@ -336,7 +336,9 @@ public final class MessageFetcher {
                     bytes += message.isPresent() ? size + message.get().record().headerOverheadBytes() : 0;
                     skippedBytes += message.isPresent() ? 0 : size;
                     if (messages.size() == messagesMax || (bytes > bytesMax && !messages.isEmpty())) {
-                        return new Step<>(new Fetched(topic, id, log.start(), log.end(), messages), record.offset());
+                        return new Step<>(
+                                new Fetched(topic, id, log.start(), log.end(), state.compactionLimit(id), messages),
+                                record.offset());
                     }
                     message.map(memory::keep).ifPresent(messages::add);
                 }
@@ -351,7 +353,7 @@ public final class MessageFetcher {
         // the client continues at the reported end. log.end() may have grown since the read, so reporting that value
         // could make the client skip the new messages.
         long end = messages.isEmpty() ? offset : log.end();
-        return new Step<>(new Fetched(topic, id, log.start(), end, messages), next);
+        return new Step<>(new Fetched(topic, id, log.start(), end, state.compactionLimit(id), messages), next);
     }
 
     /** Decodes a message. Returns empty if the message has expired or is malformed. */
