@@ -18,6 +18,9 @@ import io.mq.core.SharedRules;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
+
+    @ArchTest
     static final ArchRule theCompositionRootDoesNotDependOnTheApis = noClasses()
             .should()
             .dependOnClassesThat(

@@ -16,6 +16,9 @@ import io.mq.core.SharedRules;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
+
+    @ArchTest
     static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
 
     @ArchTest

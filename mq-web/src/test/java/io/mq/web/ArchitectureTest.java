@@ -14,6 +14,9 @@ import io.mq.core.SharedRules;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
+
+    @ArchTest
     static final ArchRule nothingRunsOnTheCommonPool = SharedRules.NOTHING_RUNS_ON_THE_COMMON_POOL;
 
     @ArchTest

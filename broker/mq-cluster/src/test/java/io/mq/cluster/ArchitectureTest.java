@@ -19,6 +19,9 @@ import java.util.Random;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
+
+    @ArchTest
     static final ArchRule theClusterDoesNotDependOnTheApis = noClasses()
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.mq.grpc..", "io.mq.web..", "io.mq.proto..", "io.grpc.."));

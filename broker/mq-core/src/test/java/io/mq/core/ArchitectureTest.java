@@ -55,6 +55,9 @@ import java.util.stream.Stream;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
+
+    @ArchTest
     static final ArchRule errorPackageIsSelfContained = mayDependOn("error");
 
     @ArchTest
@@ -62,6 +65,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule taskUsesOnlyAllowedPackages = mayDependOn("task", "error");
+
+    @ArchTest
+    static final ArchRule capacityUsesOnlyAllowedPackages = mayDependOn("capacity", "error");
 
     @ArchTest
     static final ArchRule deletionUsesOnlyAllowedPackages = mayDependOn("deletion", "task", "message");
@@ -290,7 +296,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule unseededRandomIsNotUsed = noClasses().should().callConstructor(Random.class);
 
-    /** Allows a package to depend on the JDK, the batch format, the memory budget, itself and the given packages. */
+    /** Allows a package to depend on the JDK, the batch format, the memory budget and its reports, itself and the given packages. */
     private static ArchRule mayDependOn(String from, String... to) {
         String[] allowed = Stream.concat(
                         Stream.of(
@@ -299,6 +305,7 @@ class ArchitectureTest {
                                 "javax.management",
                                 "io.mq.batch..",
                                 pattern("memory"),
+                                pattern("capacity"),
                                 pattern(from)),
                         Stream.of(to).map(ArchitectureTest::pattern))
                 .toArray(String[]::new);

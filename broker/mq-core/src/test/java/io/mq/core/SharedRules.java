@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.config.ProcessSource;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Deployment;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +42,28 @@ public final class SharedRules {
             .callMethodWhere(describe("the call affects the whole JVM", SharedRules::changesJvm))
             .because("mq may share its server with other applications");
 
+    /** The classes that limit one request's size, or a queue that empties within seconds whatever clients do. */
+    private static final String HAS_NO_LASTING_LIMIT =
+            ".*\\.(Limits|JournalErrors|ProposalOutcome|ClusterAdministrator|FetchMemory"
+                    + "|LoginThrottle|PasswordChecks|HttpAuthenticator|ProviderKeys|AuditFile"
+                    + "|Forwarding|HttpForwarder|HttpLimit|OlderConnections)(\\$.*)?";
+
+    public static final ArchRule LIMITS_REPORT_THEMSELVES = noClasses()
+            .that()
+            .haveNameNotMatching(HAS_NO_LASTING_LIMIT)
+            .should()
+            .callMethodWhere(describe("the call creates the error of a limit", SharedRules::createsLimitError))
+            .because("a limit that clients can fill must be a Capacity, which shows in health");
+
     private SharedRules() {}
+
+    private static boolean createsLimitError(JavaMethodCall call) {
+        return call.getTargetOwner().isEquivalentTo(BrokerException.class)
+                && Set.of("of", "caused").contains(call.getName())
+                && call.getOrigin().getFieldAccesses().stream()
+                        .anyMatch(
+                                field -> Set.of("LIMIT_REACHED", "BROKER_BUSY").contains(field.getName()));
+    }
 
     private static boolean changesJvm(JavaMethodCall call) {
         String target = call.getTargetOwner().getSimpleName() + "." + call.getName();

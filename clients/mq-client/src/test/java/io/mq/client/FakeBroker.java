@@ -212,7 +212,7 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         if (producerId == 0) {
             return 0;
         }
-        int latest = epochs.getOrDefault(producerId, 0);
+        int latest = epochs.getOrDefault(producerId, init.getAfterEpoch());
         if (init.hasAfterEpoch() && init.getAfterEpoch() != latest) {
             throw FakeErrors.of(Status.ABORTED, Reasons.PRODUCER_FENCED, Map.of("epoch", Integer.toString(latest)));
         }
@@ -220,7 +220,8 @@ final class FakeBroker extends MessageQueueServiceImplBase implements AutoClosea
         if (before != null) {
             before.end(FakeErrors.of(Status.ABORTED, Reasons.PRODUCER_FENCED));
         }
-        return epochs.merge(producerId, 1, Integer::sum);
+        epochs.put(producerId, latest + 1);
+        return latest + 1;
     }
 
     /** Ends all open PublishStreams. */

@@ -12,6 +12,7 @@ import io.mq.core.broker.metrics.TopicCounters;
 import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.transaction.TransactionMonitor;
+import io.mq.core.capacity.Capacity;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryAccount;
@@ -239,6 +240,17 @@ final class StatusCollector implements MultiCollector {
                     .build());
         }
         all.add(refusals.build());
+        GaugeSnapshot.Builder ratios = GaugeSnapshot.builder()
+                .name("mq_limit_usage_ratio")
+                .help("Used fraction of a limit that clients can fill.");
+        GaugeSnapshot.Builder refusing =
+                GaugeSnapshot.builder().name("mq_limit_refusing").help("1 while the limit refuses clients.");
+        for (Capacity limit : broker.memory().capacities().all()) {
+            ratios.dataPoint(point(Labels.of("limit", limit.name()), limit.ratio()));
+            refusing.dataPoint(point(Labels.of("limit", limit.name()), limit.isRefusing() ? 1 : 0));
+        }
+        all.add(ratios.build());
+        all.add(refusing.build());
     }
 
     private GaugeSnapshot shareGauge(String name, String help, ToLongFunction<MemoryAccount> value) {

@@ -1,5 +1,8 @@
 package io.mq.grpc.transport;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
+import io.mq.core.capacity.Permits;
 import io.mq.core.memory.MemoryAccount;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -9,7 +12,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Closes newly accepted connections that exceed the connection limit or the memory budget for connections. gRPC has no
@@ -23,13 +25,15 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     /** The measured heap size of an idle connection without TLS. */
     public static final int CONNECTION_BYTES = 6 << 10;
 
-    private final int connectionsMax;
     private final MemoryAccount memory;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final Permits connections;
 
     public ConnectionLimit(int connectionsMax, MemoryAccount memory) {
         this.memory = memory;
-        this.connectionsMax = connectionsMax;
+        this.connections = new Permits(
+                memory.capacities(),
+                Capacity.ofSetting("mq.grpc.connections-max", "gRPC connections", "reuse or close connections,"),
+                connectionsMax);
     }
 
     /** Wraps a factory of listening channels, so that all its channels share this limit. */
@@ -41,31 +45,23 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         };
     }
 
-    int connections() {
-        return connections.get();
-    }
-
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel connection = (Channel) accepted;
-        if (connections.incrementAndGet() > connectionsMax) {
-            connections.decrementAndGet();
-            LOG.log(
-                    Level.DEBUG,
-                    "Refused a connection: {0} are open, which is the limit set by mq.grpc.connections-max",
-                    connectionsMax);
+        Holder host = Holder.host(connection.remoteAddress(), 1);
+        if (!connections.tryAcquire(host)) {
             connection.unsafe().closeForcibly();
             return;
         }
         // Reserve the last eighth of the budget for calls on connections that are already open.
         if (!memory.tryAcquire(CONNECTION_BYTES, memory.limit() / 8 * 7)) {
-            connections.decrementAndGet();
+            connections.release(host);
             LOG.log(Level.DEBUG, "Refused a connection: {0}", memory.refusal().getMessage());
             connection.unsafe().closeForcibly();
             return;
         }
         connection.closeFuture().addListener(closed -> {
-            connections.decrementAndGet();
+            connections.release(host);
             memory.release(CONNECTION_BYTES);
         });
         context.fireChannelRead(connection);

@@ -2,6 +2,7 @@ package io.mq.kafka.api;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.apache.kafka.common.errors.ApiException;
@@ -34,6 +35,9 @@ public final class KafkaErrors {
     /** Like {@link #of}, for a request to a group coordinator, whose clients retry other codes. */
     public static ApiError ofGroup(Throwable failure) {
         ApiError error = of(failure);
+        if (isTemporaryLimit(failure)) {
+            return new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, error.message());
+        }
         Errors code = switch (error.error()) {
             case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
             case REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS -> Errors.COORDINATOR_NOT_AVAILABLE;
@@ -41,6 +45,15 @@ public final class KafkaErrors {
             default -> error.error();
         };
         return new ApiError(code, error.message());
+    }
+
+    /** Returns whether a limit has refused the request, but will have room when the state of other clients expires. */
+    public static boolean isTemporaryLimit(Throwable failure) {
+        // Groups with committed offsets may stay for good.
+        return Failures.cause(failure) instanceof BrokerException refusal
+                && refusal.reason() == Reason.LIMIT_REACHED
+                && refusal.retryAfter().isPresent()
+                && !"mq.limits.groups-max".equals(refusal.metadata().get("limit"));
     }
 
     private static Errors code(BrokerException refusal) {

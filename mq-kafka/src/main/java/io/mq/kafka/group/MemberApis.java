@@ -6,6 +6,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.api.KafkaErrors;
 import io.mq.kafka.api.ThrottledWarning;
 import java.time.Duration;
 import java.util.List;
@@ -118,7 +119,9 @@ final class MemberApis {
         if (isFull || Failures.hasReason(failure, Reason.WRONG_ACK_MODE)) {
             refusals.log(error.message());
         }
-        return isFull ? new ApiError(Errors.GROUP_MAX_SIZE_REACHED, error.message()) : error;
+        return isFull && !KafkaErrors.isTemporaryLimit(failure)
+                ? new ApiError(Errors.GROUP_MAX_SIZE_REACHED, error.message())
+                : error;
     }
 
     private CompletableFuture<SyncGroupResponseData> sync(Call call, SyncGroupRequestData request) {

@@ -76,6 +76,9 @@ final class MemberTracker {
     /** @param givenId the member id in the response; null or empty if it has none */
     void answered(short errorCode, String givenId) {
         Errors error = Errors.forCode(errorCode);
+        if (error == Errors.GROUP_MAX_SIZE_REACHED) {
+            groups.members().memberLimit().countRefusal();
+        }
         if (error == Errors.NONE || error == Errors.MEMBER_ID_REQUIRED) {
             groups.members().answered(group, id, givenId == null || givenId.isEmpty() ? id : givenId);
         } else if (isNew || isExpulsion(error)) {

@@ -12,6 +12,7 @@ import io.mq.core.session.KafkaGroupSession;
 import io.mq.core.state.topic.Catalog;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.api.KafkaErrors;
 import io.mq.kafka.metadata.TopicIds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -183,7 +184,7 @@ final class OffsetApis {
     }
 
     private static short commitError(Throwable failure) {
-        return Failures.hasReason(failure, Reason.LIMIT_REACHED)
+        return Failures.hasReason(failure, Reason.LIMIT_REACHED) && !KafkaErrors.isTemporaryLimit(failure)
                 ? Errors.INVALID_COMMIT_OFFSET_SIZE.code()
                 : GroupRequests.codeOf(failure);
     }

@@ -277,7 +277,7 @@ final class Production {
                 cause = refused.error();
             } else if (Failures.hasReason(cause, Reason.INVALID_FIELD)) {
                 cause = new InvalidRecordException(cause.getMessage());
-            } else if (Failures.hasReason(cause, Reason.UPGRADE_UNFINISHED)) {
+            } else if (Failures.hasReason(cause, Reason.UPGRADE_UNFINISHED) || KafkaErrors.isTemporaryLimit(cause)) {
                 // The condition passes, so the client must retry.
                 cause = new NotEnoughReplicasException(cause.getMessage());
             }

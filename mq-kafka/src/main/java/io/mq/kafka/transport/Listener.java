@@ -1,6 +1,9 @@
 package io.mq.kafka.transport;
 
 import io.mq.core.broker.client.KafkaTraffic;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -57,6 +60,7 @@ public final class Listener implements AutoCloseable {
     private final EventLoopGroup loops;
     private final ExecutorService workers;
     private final ChannelGroup sockets;
+    private final Capacity socketLimit;
 
     private Channel acceptor;
     private InetSocketAddress address;
@@ -71,6 +75,12 @@ public final class Listener implements AutoCloseable {
                 (cores + 1) / 2, new DefaultThreadFactory("mq-kafka", true), NioIoHandler.newFactory());
         workers = Executors.newFixedThreadPool(Math.max(2, cores), new DefaultThreadFactory("mq-kafka-worker", true));
         sockets = new DefaultChannelGroup(loops.next(), true);
+        socketLimit = memory.capacities()
+                .add(
+                        Capacity.ofSetting(
+                                "mq.kafka.connections-max", "Kafka connections", "reuse or close connections,"),
+                        () -> new Fill(sockets.size(), config.connectionsMax()),
+                        () -> sockets.stream().map(socket -> Holder.host(socket.remoteAddress(), 1)));
         shared = new ListenerResources(
                 config,
                 sessions,
@@ -123,7 +133,13 @@ public final class Listener implements AutoCloseable {
     private void accept(SocketChannel socket) {
         KafkaTraffic traffic = shared.sessions().clients().kafka();
         int bytes = CONNECTION_BYTES + (tls.isPresent() ? TLS_BYTES : 0);
-        if (sockets.size() >= shared.config().connectionsMax() || !shared.tryAcquireForConnection(bytes)) {
+        boolean isAtLimit = sockets.size() >= shared.config().connectionsMax();
+        if (isAtLimit || !shared.tryAcquireForConnection(bytes)) {
+            if (isAtLimit) {
+                socketLimit.countRefusal();
+            } else {
+                shared.connections().countRefusal();
+            }
             traffic.refused();
             var unused = socket.close();
             return;

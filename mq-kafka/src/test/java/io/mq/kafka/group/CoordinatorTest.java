@@ -300,8 +300,8 @@ class CoordinatorTest {
         MemoryAccount account = kafka.broker().memory().account(Share.CONNECTIONS);
         long taken = account.limit() / 4 * 3;
         account.charge(taken);
-        assertThat(member.tryJoin()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
-        assertThat(outsider.commit(0)).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
+        assertThat(member.tryJoin()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(outsider.commit(0)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
         groups().elect(0).join();
         await().until(() -> present.heartbeat() == Errors.NONE);
 
@@ -341,7 +341,7 @@ class CoordinatorTest {
         MemoryAccount account = kafka.broker().memory().account(Share.CONNECTIONS);
         account.charge(account.limit() / 4 * 3 - 40_000);
 
-        assertThat(send(modernJoin())).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(send(modernJoin())).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
 
         assertThat(groups().hasRecords(0)).isTrue();
         assertThat(groups().members().hasMembers("modern")).isFalse();

@@ -1,8 +1,11 @@
 package io.mq.web.grizzly;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
+import io.mq.core.memory.MemoryBudget;
 import io.mq.web.transport.Exchanges;
-import io.mq.web.transport.HttpLimit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,14 +73,25 @@ final class Connections extends ConnectionProbe.Adapter {
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final long connectionsMax;
     private final long unparsedBytesMax;
+    private final Capacity limit;
 
-    Connections(long heapBytes) {
+    Connections(MemoryBudget memory) {
+        long heapBytes = memory.limits().heapBytes();
         this.connectionsMax = heapBytes / HEAP_BYTES_PER_CONNECTION;
         this.unparsedBytesMax = heapBytes / 32;
+        this.limit = memory.capacities()
+                .add(
+                        new Capacity.Description(
+                                "http-connections",
+                                "HTTP connections",
+                                "reuse or close connections, or raise the heap (-Xmx)"),
+                        () -> new Fill(open.size(), connectionsMax),
+                        () -> open.keySet().stream().map(connection -> Holder.host(connection.getPeerAddress(), 1)));
     }
 
     void accept(Connection connection) {
         if (open.size() >= connectionsMax + REFUSED_MAX) {
+            limit.countRefusal();
             connection.terminateSilently();
             return;
         }
@@ -91,7 +105,7 @@ final class Connections extends ConnectionProbe.Adapter {
         if (client == null || !client.isRefused()) {
             return Optional.empty();
         }
-        return Optional.of(HttpLimit.CONNECTIONS.refusal(connectionsMax));
+        return Optional.of(limit.busy(connectionsMax));
     }
 
     /**

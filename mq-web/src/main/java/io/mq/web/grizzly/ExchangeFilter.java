@@ -76,7 +76,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
             Shortcut shortcut) {
         this.transport = transport;
         this.exchanges = new Exchanges(memory, transport.getWorkerThreadPool(), Integer.MAX_VALUE);
-        this.connections = new Connections(memory.limits().heapBytes());
+        this.connections = new Connections(memory);
         this.admission =
                 new Admission(exchanges, connections, authenticator, leaderWait, Upload.bytesMax(configuration));
         this.shortcut = shortcut;

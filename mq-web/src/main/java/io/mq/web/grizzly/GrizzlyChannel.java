@@ -99,4 +99,9 @@ public record GrizzlyChannel(Connection<?> connection, Closeable stream, FilterC
             connection.terminateSilently();
         }
     }
+
+    @Override
+    public Object peerAddress() {
+        return connection.getPeerAddress();
+    }
 }

@@ -1,5 +1,6 @@
 package io.mq.web.resource;
 
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Periodically sends the overview to one client, as server-sent events. */
@@ -31,36 +31,28 @@ final class EventStream implements BodySource {
      */
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
-    /** Limits concurrent event streams, because each stream builds its own overview in every interval. */
-    private static final int STREAMS_MAX = 32;
-
-    private static final Semaphore PERMITS = new Semaphore(STREAMS_MAX);
     private static final Jsonb JSON = JsonbBuilder.create();
 
     private final WatchSession watch;
     private final Responder responder;
+    private final Holder client;
     private long eventsLeft;
     private long delayMillis;
 
     private EventStream(WatchSession watch, Responder responder, long events) {
         this.watch = watch;
         this.responder = responder;
+        this.client = responder.exchange().client();
         this.eventsLeft = events;
     }
 
     /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many streams are open */
     static CompletionStage<Response> send(WatchSession watch, Responder responder, long events) {
-        if (!PERMITS.tryAcquire()) {
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY,
-                            "%d event streams are already open on this node; close one, or poll the overview"
-                                    .formatted(STREAMS_MAX))
-                    .retryAfter(INTERVAL);
-        }
+        EventStream stream = new EventStream(watch, responder, events);
+        responder.exchange().permits().eventStreams().acquire(stream.client);
         responder.exchange().setIdleMax(STALL_MAX);
         responder.exchange().markEndless();
-        return responder.stream(
-                Response.ok().type(MediaType.SERVER_SENT_EVENTS), new EventStream(watch, responder, events));
+        return responder.stream(Response.ok().type(MediaType.SERVER_SENT_EVENTS), stream);
     }
 
     @Override
@@ -94,6 +86,6 @@ final class EventStream implements BodySource {
 
     @Override
     public void close() {
-        PERMITS.release();
+        responder.exchange().permits().eventStreams().release(client);
     }
 }

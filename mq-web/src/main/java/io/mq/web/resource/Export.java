@@ -1,5 +1,7 @@
 package io.mq.web.resource;
 
+import io.mq.core.capacity.Holder;
+import io.mq.core.capacity.Permits;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -16,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -29,18 +30,10 @@ final class Export implements BodySource {
     static final int PAGE_SIZE = 1000;
 
     /**
-     * Limits concurrent exports, because each export reads from disk at full speed, on the threads that also deliver
-     * messages.
-     */
-    private static final int EXPORTS_MAX = 4;
-
-    /**
      * The timeout for reading a page. Also limits how long a page is retried after temporary errors, such as an
      * exceeded quota or a leader election.
      */
     static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final Semaphore PERMITS = new Semaphore(EXPORTS_MAX);
 
     private final Function<String, CompletableFuture<Listing>> pages;
     private final Executor executor;
@@ -65,19 +58,15 @@ final class Export implements BodySource {
      */
     static CompletionStage<Response> send(
             Responder responder, Function<String, CompletableFuture<Listing>> pages, Encoding encoding) {
-        if (!PERMITS.tryAcquire()) {
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY,
-                            "%d exports are already running on this node; retry later, or list the messages page by page"
-                                    .formatted(EXPORTS_MAX))
-                    .retryAfter(Duration.ofSeconds(1));
-        }
+        Permits exports = responder.exchange().permits().exports();
+        Holder client = responder.exchange().client();
+        exports.acquire(client);
         return CompletableFuture.completedFuture("")
                 .thenCompose(pages)
                 .<Response>thenCompose(first -> responder.stream(
                         Response.ok().type(MEDIA_TYPE),
                         new Export(first, pages, encoding, responder.exchange().executor())))
-                .whenComplete((sent, failure) -> PERMITS.release());
+                .whenComplete((sent, failure) -> exports.release(client));
     }
 
     private void add(Listing page) {

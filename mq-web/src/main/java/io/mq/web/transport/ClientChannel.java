@@ -38,4 +38,9 @@ public interface ClientChannel {
 
     /** Closes the whole connection without sending what is queued. */
     void terminate();
+
+    /** Returns the address of the client or its proxy. */
+    default Object peerAddress() {
+        return "unknown";
+    }
 }

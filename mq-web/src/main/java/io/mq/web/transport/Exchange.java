@@ -1,5 +1,6 @@
 package io.mq.web.transport;
 
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import jakarta.servlet.ServletRequest;
@@ -143,11 +144,13 @@ public final class Exchange {
         if (wait.isZero()) {
             return call.get();
         }
-        all.beginLongPoll();
+        Holder client = client();
+        permits().longPolls().acquire(client);
         try {
-            return call.get().whenComplete((result, failure) -> all.endLongPoll());
+            return call.get()
+                    .whenComplete((result, failure) -> permits().longPolls().release(client));
         } catch (RuntimeException e) {
-            all.endLongPoll();
+            permits().longPolls().release(client);
             throw e;
         }
     }
@@ -219,6 +222,15 @@ public final class Exchange {
             refuse(e);
             return false;
         }
+    }
+
+    public HttpPermits permits() {
+        return all.permits();
+    }
+
+    /** Returns the client as the holder of one permit. */
+    public Holder client() {
+        return Holder.host(channel.peerAddress(), 1);
     }
 
     /** Sets how long the client may read nothing before it is disconnected. */

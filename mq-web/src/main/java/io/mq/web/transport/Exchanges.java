@@ -1,5 +1,8 @@
 package io.mq.web.transport;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryBudget;
@@ -12,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The open {@link Exchange}s of a node, and the limits that they share.
@@ -48,8 +51,8 @@ public final class Exchanges {
     private final HttpMemory requests;
     private final HttpMemory responses;
     private final Executor workers;
-    private final int longPollsMax;
-    private final Semaphore longPolls;
+    private final HttpPermits permits;
+    private final Capacity headLimit;
     private final long headBytesMax;
     private final AtomicLong headBytes = new AtomicLong();
 
@@ -58,9 +61,17 @@ public final class Exchanges {
         this.requests = new HttpMemory(memory.account(Share.HTTP_REQUESTS), UPLOAD_WAIT_MAX);
         this.responses = new HttpMemory(memory.account(Share.HTTP_RESPONSES), RESPONSE_WAIT_MAX);
         this.workers = workers;
-        this.longPollsMax = (int) Math.min(memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL, openMax / 2);
-        this.longPolls = new Semaphore(longPollsMax);
+        this.permits = HttpPermits.create(
+                memory.capacities(), Math.min(memory.limits().heapBytes() / HEAP_BYTES_PER_LONG_POLL, openMax / 2));
         this.headBytesMax = memory.limits().heapBytes() / 16;
+        this.headLimit = memory.capacities()
+                .add(
+                        new Capacity.Description(
+                                "http-headers",
+                                "bytes of URLs and headers of open requests",
+                                "try again later, or raise the heap (-Xmx)"),
+                        () -> new Fill(headBytes.get(), headBytesMax / 4 * 3),
+                        this::clients);
     }
 
     HttpMemory requests() {
@@ -126,15 +137,12 @@ public final class Exchanges {
         open.forEach(Exchange::abort);
     }
 
-    /** @throws BrokerException {@link Reason#BROKER_BUSY} if too many long polls are waiting */
-    void beginLongPoll() {
-        if (!longPolls.tryAcquire()) {
-            throw HttpLimit.LONG_POLLS.refusal(longPollsMax);
-        }
+    HttpPermits permits() {
+        return permits;
     }
 
-    void endLongPoll() {
-        longPolls.release();
+    Stream<Holder> clients() {
+        return open.stream().map(Exchange::client);
     }
 
     /**
@@ -147,7 +155,7 @@ public final class Exchanges {
         long limit = bytes > SMALL_HEAD_BYTES ? headBytesMax / 4 * 3 : headBytesMax;
         if (headBytes.addAndGet(bytes) > limit) {
             headBytes.addAndGet(-bytes);
-            throw HttpLimit.HEADERS.refusal(headBytesMax);
+            throw headLimit.busy(headBytesMax);
         }
     }
 

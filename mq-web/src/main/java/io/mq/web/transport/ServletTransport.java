@@ -1,6 +1,8 @@
 package io.mq.web.transport;
 
 import io.mq.core.broker.shard.BrokerThreads;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.memory.MemoryBudget;
@@ -54,6 +56,7 @@ public final class ServletTransport implements AutoCloseable {
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final ClientChannel.Finder channels;
     private final Exchanges exchanges;
+    private final Capacity requestLimit;
     private final ScheduledExecutorService timer;
     private final long bodyBytesMax;
     private final UploadWaits waits = new UploadWaits();
@@ -64,6 +67,12 @@ public final class ServletTransport implements AutoCloseable {
     public ServletTransport(MemoryBudget memory, Configuration configuration, ClientChannel.Finder channels) {
         this.channels = channels;
         this.exchanges = new Exchanges(memory, workers, REQUESTS_MAX);
+        this.requestLimit = memory.capacities()
+                .add(
+                        new Capacity.Description(
+                                "http-open-requests", "open HTTP requests", "try again later, or use gRPC"),
+                        () -> new Fill(exchanges.openCount(), REQUESTS_MAX),
+                        exchanges::clients);
         this.timer = HttpThreads.everyTick(exchanges::check);
         this.bodyBytesMax = Upload.bytesMax(configuration);
     }
@@ -78,7 +87,7 @@ public final class ServletTransport implements AutoCloseable {
             throw BrokerException.shuttingDown("retry on another node, or on this node after it restarts");
         }
         if (exchanges.openCount() >= REQUESTS_MAX) {
-            throw HttpLimit.REQUESTS.refusal(REQUESTS_MAX);
+            throw requestLimit.busy(REQUESTS_MAX);
         }
         Exchange exchange = exchanges.begin(channelOf(request));
         // A pipelined request begins on the worker that completed the previous one. If the same thread completed this

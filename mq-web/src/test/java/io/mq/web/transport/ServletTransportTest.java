@@ -54,10 +54,11 @@ class ServletTransportTest {
 
     @Test
     void longPollsCannotTakeAllOpenRequests() {
-        exchanges.beginLongPoll();
-        exchanges.beginLongPoll();
+        Runnable poll = () -> exchanges.permits().longPolls().acquire(exchange.client());
+        poll.run();
+        poll.run();
 
-        assertThatThrownBy(exchanges::beginLongPoll).hasMessageContaining("'http-long-polls'");
+        assertThatThrownBy(poll::run).hasMessageContaining("'http-long-polls'");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.transaction.OffsetGuard;
 import io.mq.core.broker.transaction.TransactionOperations;
 import io.mq.core.broker.transaction.TransactionPlanner;
+import io.mq.core.capacity.Capacities;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.StartupException;
@@ -108,7 +109,7 @@ final class BrokerAssembly {
         Connections connections = startConnections();
         publishing.deduplicator().startOn(threads.maintenance());
         repeat("update of the reserve file", Duration.ofMillis(250), () -> storage.updateReserve(node.reserve()));
-        repeat("measurement of metadata", Duration.ofSeconds(1), this::measureMetadata);
+        repeat("measurement of limits", Capacities.SAMPLE_INTERVAL, this::measureLimits);
         snapshots.startOn(threads.maintenance(), storage.diskSpace());
         storage.startTiering(threads.maintenance());
         repeat("recovery of transactions", Duration.ofSeconds(1), transactions::step);
@@ -203,10 +204,11 @@ final class BrokerAssembly {
         shards.tasks().repeat(threads.maintenance(), name, interval, action);
     }
 
-    private void measureMetadata() {
+    private void measureLimits() {
         storage.metadata().measure();
         storage.transactionMemory().measure();
-        if (storage.metadata().isNearlyFull()) {
+        shards.capacities().sample();
+        if (storage.metadata().needsRoomForGroups()) {
             consuming.limiter().evictSomeIdle();
         }
     }
@@ -227,6 +229,8 @@ final class BrokerAssembly {
                 node.memory(),
                 platform.nanoClock());
         status.addProblemSource(() -> snapshots.status().problem().stream().toList());
+        status.addProblemSource(shards.capacities()::problems);
+        status.addWarningSource(shards.capacities()::warnings);
         status.addProblemSource(() -> node.clock().problem().stream().toList());
         status.addProblemSource(
                 () -> transactions.monitor().unfinished().problem().stream().toList());
@@ -281,6 +285,7 @@ final class BrokerAssembly {
         ClientRegistry local = new ClientRegistry(
                 nodeId, node.account(Share.CONNECTIONS).limit(), platform.clock(), platform.nanoClock());
         shards.tasks().repeat(threads.sampler(), "sampling of clients", ClientRegistry.SAMPLE_INTERVAL, local::sample);
+        ShareReports.add(node.memory(), local, consuming.subscriptions());
         return new Clients(local, membership.map(peers -> peers.shareClients(local)), cluster, threads.search());
     }
 

@@ -6,7 +6,7 @@ import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.group.Groups;
-import io.mq.core.broker.shard.MetadataMemory;
+import io.mq.core.broker.metadata.MetadataSizes;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.Topics;
@@ -92,7 +92,7 @@ final class BrokerGauges implements Gauges {
         this.cluster = cluster;
         this.membership = membership;
         this.clock = clock;
-        this.readingsMax = metadataBytesMax / MetadataMemory.MISSING_OFFSET_BYTES;
+        this.readingsMax = metadataBytesMax / MetadataSizes.MISSING_OFFSET_BYTES;
     }
 
     @Override

@@ -25,7 +25,7 @@ record PublishParts(
         StateMemory queueMemory = new StateMemory(shards.state(), node.account(Share.QUEUE_STATE));
         Deduplicator deduplicator = new Deduplicator(
                 shards,
-                node.account(Share.METADATA),
+                storage.metadata(),
                 node.account(Share.JOURNAL),
                 node.clock().earliest());
         Appender appender = new Appender(

@@ -37,7 +37,8 @@ record ReadParts(DeliveryContext delivery, MessageFetcher fetcher, KafkaLogs kaf
                         shards::caughtUp,
                         node.threads().search(),
                         node.threads().tail(),
-                        node.config().tierCacheBytes()));
+                        node.config().tierCacheBytes(),
+                        shards.capacities()));
     }
 
     void drain() {

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.repair.CorruptionReports;
 import io.mq.core.broker.repair.SegmentRepairer;
 import io.mq.core.broker.shard.Barriers;
@@ -8,7 +9,6 @@ import io.mq.core.broker.shard.BudgetedJournal;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.FileJournalSource;
 import io.mq.core.broker.shard.JournalSource;
-import io.mq.core.broker.shard.MetadataMemory;
 import io.mq.core.broker.shard.MigratingJournalSource;
 import io.mq.core.broker.shard.RaftJournalSource;
 import io.mq.core.broker.shard.RecoveryMemory;
@@ -194,7 +194,11 @@ final class StorageOpener {
                     data.journal(), data.state(), node.account(Share.JOURNAL), metadata, transactionMemory);
             opened.add(new Shard(shard, data, journal, node.leadership(shard), new Barriers(data.journal())));
         }
-        return new Shards(opened, membership.isPresent(), platform.nanoClock());
+        return new Shards(
+                opened,
+                membership.isPresent(),
+                platform.nanoClock(),
+                node.memory().capacities());
     }
 
     private void openTiering(Shards shards) throws IOException {

@@ -1,10 +1,10 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.repair.CorruptionReports;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.repair.SegmentRepairer;
 import io.mq.core.broker.shard.DiskSpace;
-import io.mq.core.broker.shard.MetadataMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.shard.TransactionMemory;

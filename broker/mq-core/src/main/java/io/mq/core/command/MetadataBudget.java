@@ -5,7 +5,6 @@ import io.mq.core.access.AccessPolicy;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -13,11 +12,7 @@ import java.util.function.ToLongFunction;
  * The heap for metadata, as seen by a command that is about to be submitted to a shard. Each {@code reserve} method
  * returns the bytes that it reserved, which are 0 if the shard already has the metadata.
  *
- * <h2>Threads</h2>
- * Thread-safe.
- *
- * <h2>Failure</h2>
- * A {@code reserve} method throws a {@link io.mq.core.error.BrokerException} if the budget is exhausted.
+ * <p>A {@code reserve} method throws a {@link io.mq.core.error.BrokerException} if the budget is exhausted.
  */
 public interface MetadataBudget {
 
@@ -26,7 +21,7 @@ public interface MetadataBudget {
     /** Reserves for a topic's growth to the given partition count. */
     long reservePartitions(int topicId, int partitions);
 
-    long reserveProducer(long producerId);
+    long reserveProducer(long producerId, int topicId);
 
     long reserveSequences(long producerId, PartitionId partition);
 
@@ -36,16 +31,19 @@ public interface MetadataBudget {
     long offsetGrowth(String group, PartitionId partition, String metadata);
 
     /**
-     * Returns the bytes for the partitions that get no offset, in those of the partitions' topics that the group begins
-     * to read. Reserves nothing.
+     * Returns the bytes for the partitions that get no offset, if the group begins to read the topic with the given
+     * number of offsets. Reserves nothing.
      */
-    long readerGrowth(String group, List<PartitionId> partitions);
+    long readerGrowth(String group, int topicId, int offsets);
 
-    /** Reserves a sum of {@link #offsetGrowth} results. */
-    long reserveOffsets(long bytes);
+    /** Reserves a sum of {@link #offsetGrowth} results in one topic. */
+    long reserveOffsets(String group, int topicId, long bytes);
 
-    /** Reserves for a transaction's offsets, and for its transactor if the coordinator shard does not know it. */
-    long reserveTransaction(long transactor, String owner, Optional<Integer> coordinator, long offsetBytes);
+    /** Reserves for one offset, including the {@link #readerGrowth}. */
+    long reserveOffset(String group, PartitionId partition, String metadata);
+
+    /** Reserves for a transactor that the coordinator shard does not know. */
+    long reserveTransactor(long transactor, String owner, Optional<Integer> coordinator);
 
     long reserveAbort(long transactor, String owner);
 

@@ -1,5 +1,9 @@
 package io.mq.core.delivery;
 
+import io.mq.core.capacity.Capacities;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.delivery.ConsumerGroup.Grant;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -40,6 +44,8 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     private final int groupsMax;
 
     private final int membersMax;
+    private final Capacity groupLimit;
+    private final Capacity memberLimit;
 
     /** Guarded by {@code this}. */
     private final Map<Key, ConsumerGroup> groups = new LinkedHashMap<>();
@@ -60,14 +66,32 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
             ConsumerGroup.ReaderOpener opener,
             GroupStarts starts,
             GroupAssigner assigner,
-            int groupsMax,
-            int membersMax) {
+            DeliveryConfig config,
+            Capacities capacities) {
         this.state = state;
         this.opener = opener;
         this.starts = starts;
         this.assigner = assigner;
-        this.groupsMax = groupsMax;
-        this.membersMax = membersMax;
+        this.groupsMax = config.groupsMax();
+        this.membersMax = config.groupMembersMax();
+        this.groupLimit = capacities.add(
+                Capacity.ofSetting("mq.limits.groups-max/active", "consumer groups with members", "close some"),
+                () -> new Fill(memberCounts().size(), groupsMax),
+                () -> memberCounts().keySet().stream().map(key -> Holder.byPrefix("groups", key.group, 1)));
+        this.memberLimit = capacities.addPerHolder(
+                Capacity.ofSetting("mq.limits.group-members-max", "members of one group", "close some"),
+                membersMax,
+                () -> memberCounts().entrySet().stream()
+                        .max(Map.Entry.comparingByValue())
+                        .map(largest -> Holder.group(largest.getKey().group, largest.getValue()))
+                        .stream());
+    }
+
+    private synchronized Map<Key, Integer> memberCounts() {
+        return groups.entrySet().stream()
+                .filter(each -> each.getValue().hasMembers())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().members().size()));
     }
 
     /**
@@ -118,7 +142,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
         remove(groups.values().stream()
                 .filter(group -> !group.hasMembers())
                 .findFirst()
-                .orElseThrow(() -> limitReached("consumer groups with members", groupsMax, "mq.limits.groups-max")));
+                .orElseThrow(() -> DeliveryConfig.refusal(groupLimit, "consumer groups with members", groupsMax)));
     }
 
     private void remove(ConsumerGroup group) {
@@ -132,16 +156,8 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     private void requireMemberCapacity(int others) {
         if (others >= membersMax) {
-            throw limitReached("members in this group", membersMax, "mq.limits.group-members-max");
+            throw DeliveryConfig.refusal(memberLimit, "members in this group", membersMax);
         }
-    }
-
-    private static BrokerException limitReached(String what, int max, String key) {
-        return BrokerException.of(
-                        Reason.LIMIT_REACHED,
-                        "there are already %d %s; close some or raise %s".formatted(max, what, key),
-                        Map.of("limit", key, "max", Integer.toString(max)))
-                .retryAfter(Subscriptions.CAPACITY_RETRY);
     }
 
     synchronized void leave(String group, Topic topic, GroupMember member) {

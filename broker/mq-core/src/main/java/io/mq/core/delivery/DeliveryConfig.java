@@ -1,9 +1,15 @@
 package io.mq.core.delivery;
 
+import io.mq.core.capacity.Capacities;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
-import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The limits on subscriptions and consumer groups.
@@ -23,17 +29,24 @@ public record DeliveryConfig(
         Duration groupExpiration,
         Duration absenceWarning) {
 
-    /**
-     * @throws BrokerException {@link Reason#LIMIT_REACHED} if {@code open} has already reached the subscription limit
-     */
-    public void requireCapacity(int open) {
+    /** Adds the subscription limit for one kind of subscription, which {@code part} names. */
+    public Capacity addSubscriptionLimit(
+            Capacities capacities, String part, LongSupplier open, Supplier<Stream<Holder>> holders) {
+        return capacities.add(
+                Capacity.ofSetting("mq.limits.subscriptions-max/" + part, "subscriptions", "close some"),
+                () -> new Fill(open.getAsLong(), subscriptionsMax),
+                holders);
+    }
+
+    /** @throws BrokerException {@link Reason#LIMIT_REACHED} if {@code open} has already reached the subscription limit */
+    public void requireCapacity(Capacity limit, int open) {
         if (open >= subscriptionsMax) {
-            throw BrokerException.of(
-                            Reason.LIMIT_REACHED,
-                            "there are already %d subscriptions; close some or raise mq.limits.subscriptions-max"
-                                    .formatted(open),
-                            Map.of("limit", "mq.limits.subscriptions-max", "max", Integer.toString(subscriptionsMax)))
-                    .retryAfter(Subscriptions.CAPACITY_RETRY);
+            throw refusal(limit, "subscriptions", subscriptionsMax);
         }
+    }
+
+    static BrokerException refusal(Capacity limit, String what, int max) {
+        return limit.refusal(Reason.LIMIT_REACHED, "there are already %d %s".formatted(max, what), max)
+                .retryAfter(Subscriptions.CAPACITY_RETRY);
     }
 }

@@ -1,5 +1,7 @@
 package io.mq.core.delivery;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -65,9 +67,18 @@ public final class KafkaMembers {
         long assignedBytes;
 
         long assignedBytesPeak;
+
+        long bytes() {
+            return GROUP_BYTES
+                    + assignedBytes
+                    + members.values().stream()
+                            .mapToLong(member -> MEMBER_BYTES + member.sentBytes)
+                            .sum();
+        }
     }
 
     private final MemoryAccount memory;
+    private final Capacity memberLimit;
     private final LongSupplier nanoClock;
 
     /** Guarded by {@code this}. */
@@ -78,9 +89,32 @@ public final class KafkaMembers {
 
     private volatile Consumer<String> deletionListener = name -> {};
 
-    KafkaMembers(MemoryAccount memory, LongSupplier nanoClock) {
+    KafkaMembers(MemoryAccount memory, int membersMax, LongSupplier nanoClock) {
         this.memory = memory;
         this.nanoClock = nanoClock;
+        this.memberLimit = memory.capacities()
+                .addPerHolder(
+                        Capacity.ofSetting("mq.limits.group-members-max/kafka", "members of one group", "close some"),
+                        membersMax,
+                        () -> memberCounts().stream());
+    }
+
+    /** Returns the limit on a group's size, which Kafka's group coordinator enforces. */
+    public Capacity memberLimit() {
+        return memberLimit;
+    }
+
+    private synchronized List<Holder> memberCounts() {
+        return groups.entrySet().stream()
+                .map(each -> Holder.group(each.getKey(), each.getValue().members.size()))
+                .toList();
+    }
+
+    synchronized List<Holder> memoryHolders() {
+        return groups.entrySet().stream()
+                .map(each ->
+                        Holder.byPrefix("groups", each.getKey(), each.getValue().bytes()))
+                .toList();
     }
 
     /**

@@ -34,7 +34,7 @@ final class ReaderMemory {
 
     static void requireBytes(MemoryAccount account, long bytes) {
         if (account.used() + bytes > limit(account)) {
-            throw refusal(account);
+            throw refusal(account, bytes);
         }
     }
 
@@ -48,7 +48,7 @@ final class ReaderMemory {
         if (more <= 0) {
             account.release(-more);
         } else if (!account.tryAcquire(more, limit(account))) {
-            throw refusal(account);
+            throw refusal(account, more);
         }
         held += more;
     }
@@ -56,11 +56,11 @@ final class ReaderMemory {
     /** Charges a Kafka member's bytes, or throws a {@link BrokerException} with {@link Reason#LIMIT_REACHED}. */
     static void acquire(MemoryAccount account, long bytes) {
         if (bytes > 0 && (bytes > limit(account) || !account.tryAcquire(bytes, limit(account)))) {
-            throw refusal(account);
+            throw refusal(account, bytes);
         }
     }
 
-    private static long bytes(int partitions) {
+    static long bytes(int partitions) {
         return partitions == 0 ? 0 : SUBSCRIPTION_BYTES + (long) partitions * PARTITION_BYTES;
     }
 
@@ -68,12 +68,13 @@ final class ReaderMemory {
      * Returns the part of the memory share that subscriptions may use. The last quarter is left for the connections and
      * calls of producers and operators.
      */
-    private static long limit(MemoryAccount account) {
+    static long limit(MemoryAccount account) {
         return account.limit() / 4 * 3;
     }
 
-    private static BrokerException refusal(MemoryAccount account) {
-        return account.refusal(Reason.LIMIT_REACHED, "close some subscriptions, read fewer partitions")
-                .retryAfter(Subscriptions.CAPACITY_RETRY);
+    private static BrokerException refusal(MemoryAccount account, long bytes) {
+        BrokerException refusal =
+                account.refusal(Reason.LIMIT_REACHED, "close some subscriptions, read fewer partitions");
+        return bytes > limit(account) ? refusal : refusal.retryAfter(Subscriptions.CAPACITY_RETRY);
     }
 }

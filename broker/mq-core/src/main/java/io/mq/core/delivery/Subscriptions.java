@@ -1,5 +1,7 @@
 package io.mq.core.delivery;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -22,7 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Manages the subscriptions of a node. It opens them, joins them to their consumer groups, and notifies them of topic
@@ -57,6 +61,8 @@ public final class Subscriptions {
     private final AtomicInteger sending = new AtomicInteger();
 
     private final AtomicInteger assigning = new AtomicInteger();
+    private final Capacity sendingLimit;
+    private final Capacity assigningLimit;
 
     /** The error with which new subscriptions are rejected, or null while they are accepted. */
     private volatile BrokerException closeReason;
@@ -98,9 +104,31 @@ public final class Subscriptions {
         this.memory = memory;
         this.clock = clock;
         this.admission = admission;
-        this.kafkaMembers = new KafkaMembers(memory, context::nanoTime);
-        this.groups = new ConsumerGroups(
-                state, this::openingCommitted, starts, assigner, config.groupsMax(), config.groupMembersMax());
+        this.kafkaMembers = new KafkaMembers(memory, config.groupMembersMax(), context::nanoTime);
+        this.groups = new ConsumerGroups(state, this::openingCommitted, starts, assigner, config, memory.capacities());
+        this.sendingLimit = config.addSubscriptionLimit(memory.capacities(), "readers", sending::get, () -> holders(1));
+        this.assigningLimit =
+                config.addSubscriptionLimit(memory.capacities(), "assignments", assigning::get, () -> holders(1));
+    }
+
+    private Stream<Holder> holders(long amount) {
+        return live.values().stream()
+                .map(Live::request)
+                .map(request -> request.hasGroup()
+                        ? Holder.byPrefix("groups", request.group(), amount)
+                        : Holder.topic(request.topic(), amount));
+    }
+
+    /** Reports the memory share of connections and consumers. Consumers are the first that it refuses. */
+    public void reportMemory(Supplier<Stream<Holder>> connections) {
+        memory.report(
+                ReaderMemory.limit(memory),
+                "close unused connections and consumers",
+                () -> Stream.of(
+                                connections.get(),
+                                holders(ReaderMemory.bytes(1)),
+                                kafkaMembers.memoryHolders().stream())
+                        .flatMap(Function.identity()));
     }
 
     /**
@@ -140,7 +168,8 @@ public final class Subscriptions {
         }
         Topic topic = state.requireTopic(request.topic());
         request.partition().ifPresent(partition -> Catalog.require(topic, partition));
-        config.requireCapacity(counter(request).get());
+        AtomicInteger open = counter(request);
+        config.requireCapacity(open.equals(sending) ? sendingLimit : assigningLimit, open.get());
         boolean readsAll = !request.hasGroup()
                 && request.partition().isEmpty()
                 && request.role().equals(DeliveryRole.WHOLE);

@@ -1,5 +1,9 @@
 package io.mq.core.memory;
 
+import io.mq.core.capacity.Capacities;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
@@ -8,11 +12,14 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Tracks the bytes in use in one {@link Share} of the memory budget. A request larger than the limit is granted if no
@@ -26,6 +33,7 @@ public final class MemoryAccount {
 
     private final Share share;
     private final long limit;
+    private final Capacities capacities;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder refusals = new LongAdder();
 
@@ -44,7 +52,15 @@ public final class MemoryAccount {
     /** Whether {@link #paused} has entries, readable without the lock. */
     private volatile boolean hasPaused;
 
+    private volatile Optional<Capacity> whole = Optional.empty();
+
+    /** Creates an account outside a node's budget. */
     public MemoryAccount(Share share, long limit) {
+        this(share, limit, new Capacities());
+    }
+
+    MemoryAccount(Share share, long limit, Capacities capacities) {
+        this.capacities = capacities;
         this.share = share;
         this.limit = limit;
     }
@@ -55,6 +71,32 @@ public final class MemoryAccount {
 
     public long limit() {
         return limit;
+    }
+
+    /** Returns the reported limits of the node that this account belongs to. */
+    public Capacities capacities() {
+        return capacities;
+    }
+
+    /**
+     * Reports the usage and the refusals of the share as a whole.
+     *
+     * @param max the usage at which the first clients are refused
+     */
+    public Capacity report(long max, String advice, Supplier<Stream<Holder>> holders) {
+        Capacity capacity = capacities.add(
+                new Capacity.Description(
+                        share.label(), "bytes of " + share.content(), advice + ", or raise " + remedy()),
+                () -> new Fill(used(), max),
+                holders);
+        whole = Optional.of(capacity);
+        return capacity;
+    }
+
+    /** Describes a part of this share that has a limit of its own. */
+    public Capacity.Description describePart(String part, String content, String advice) {
+        return new Capacity.Description(
+                share.label() + "/" + part, "bytes of " + content, advice + ", or raise " + remedy());
     }
 
     public long used() {
@@ -159,6 +201,12 @@ public final class MemoryAccount {
         return reservation;
     }
 
+    /** Counts a rejection that needs no error, such as a closed connection. */
+    public void countRefusal() {
+        refusals.increment();
+        whole.ifPresent(Capacity::countRefusal);
+    }
+
     /** Counts a rejection and returns a retriable {@code BROKER_BUSY} error that names the share and its limit. */
     public BrokerException refusal() {
         return refusal(Reason.BROKER_BUSY, "try again later or send less at a time")
@@ -167,7 +215,7 @@ public final class MemoryAccount {
 
     /** @param advice what the client can do, such as "delete unused groups" */
     public BrokerException refusal(Reason reason, String advice) {
-        refusals.increment();
+        countRefusal();
         return BrokerException.of(
                 reason,
                 "the memory share '%s' (%s) is full at its limit of %d bytes; %s, or raise %s"
@@ -175,14 +223,21 @@ public final class MemoryAccount {
                 Map.of("limit", share.label(), "max", Long.toString(limit)));
     }
 
-    /** Like {@link #refusal(Reason, String)}, for a user who has reached the limit for one user. */
-    public BrokerException refusalOfUser(Reason reason, long userLimit, String advice) {
+    /** Like {@link #refusal(Reason, String)}, for a part of the share that is full of the given content. */
+    public BrokerException refusalOfPart(Capacity part, Reason reason, String content) {
         refusals.increment();
-        return BrokerException.of(
+        return part.refusal(
+                reason, "%s have filled their part of the memory share '%s'".formatted(content, share.label()), limit);
+    }
+
+    /** Like {@link #refusalOfPart}, for a user who has reached the limit for one user. */
+    public BrokerException refusalOfUser(Capacity perUser, Reason reason, long userLimit) {
+        refusals.increment();
+        return perUser.refusal(
                 reason,
-                "this user has reached the limit of %d bytes per user in the memory share '%s'; %s, or raise %s"
-                        .formatted(userLimit, share.label(), advice, remedy()),
-                Map.of("limit", share.label(), "max", Long.toString(userLimit)));
+                "this user has reached the limit of %d bytes per user in the memory share '%s'"
+                        .formatted(userLimit, share.label()),
+                userLimit);
     }
 
     private String remedy() {

@@ -1,5 +1,6 @@
 package io.mq.core.memory;
 
+import io.mq.core.capacity.Capacities;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +13,13 @@ import java.util.Map;
 public final class MemoryBudget {
 
     private final MemoryLimits limits;
+    private final Capacities capacities = new Capacities();
 
     private final Map<Share, MemoryAccount> accounts = new EnumMap<>(Share.class);
 
     public MemoryBudget(MemoryLimits limits) {
         this.limits = limits;
-        limits.bytes().forEach((share, limit) -> accounts.put(share, new MemoryAccount(share, limit)));
+        limits.bytes().forEach((share, limit) -> accounts.put(share, new MemoryAccount(share, limit, capacities)));
     }
 
     public MemoryAccount account(Share share) {
@@ -30,5 +32,10 @@ public final class MemoryBudget {
 
     public MemoryLimits limits() {
         return limits;
+    }
+
+    /** Returns the node's reported limits: those of the shares, and all counts. */
+    public Capacities capacities() {
+        return capacities;
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.memory;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,5 +20,10 @@ public final class Totals<K> {
 
     public void clear() {
         byKey.clear();
+    }
+
+    /** Returns a read-only view of the totals that are not 0. */
+    public Map<K, Long> asMap() {
+        return Collections.unmodifiableMap(byKey);
     }
 }

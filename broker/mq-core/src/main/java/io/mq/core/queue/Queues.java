@@ -269,14 +269,6 @@ public final class Queues {
 
     /** Returns the node-wide queue problems for the health check. */
     public List<String> problems() {
-        return Stream.concat(memoryProblems().stream(), scheduledDamage(any -> true))
-                .toList();
-    }
-
-    private List<String> memoryProblems() {
-        return context.memory().isShort()
-                ? List.of(
-                        "the unsettled and dead messages of queue groups have reached mq.queues.state-bytes-max; settle, redrive or skip some messages, or raise the limit")
-                : List.of();
+        return scheduledDamage(any -> true).toList();
     }
 }

@@ -1,5 +1,9 @@
 package io.mq.core.search;
 
+import io.mq.core.capacity.Capacities;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
+import io.mq.core.capacity.Permits;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
@@ -18,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -55,8 +58,8 @@ public final class Searches {
     private final Executor searching;
     private final ScheduledExecutorService tailing;
     private final long segmentCacheBytes;
-    private final Semaphore searchPermits = new Semaphore(SEARCHES_MAX);
-    private final Semaphore tailPermits = new Semaphore(TAILS_MAX);
+    private final Permits searchPermits;
+    private final Permits tailPermits;
     private volatile boolean isDraining;
 
     /** Creates the search service. The threads of both executors block on the disk and must not be interrupted. */
@@ -66,13 +69,20 @@ public final class Searches {
             Supplier<CompletableFuture<Void>> caughtUp,
             Executor searching,
             ScheduledExecutorService tailing,
-            long segmentCacheBytes) {
+            long segmentCacheBytes,
+            Capacities capacities) {
         this.state = state;
         this.context = context;
         this.caughtUp = caughtUp;
         this.searching = searching;
         this.tailing = tailing;
         this.segmentCacheBytes = segmentCacheBytes;
+        this.searchPermits = new Permits(
+                capacities, new Capacity.Description("searches", "running searches", "retry later"), SEARCHES_MAX);
+        this.tailPermits = new Permits(
+                capacities,
+                new Capacity.Description("tails", "running tails", "close some, or retry later"),
+                TAILS_MAX);
     }
 
     /**
@@ -160,6 +170,7 @@ public final class Searches {
         // Retry, because a delay index can refer to a record shortly before that record is readable.
         return admit(
                 searchPermits,
+                query.topic(),
                 searching,
                 () -> Attempts.of(
                         () -> CompletableFuture.supplyAsync(scan, searching),
@@ -174,27 +185,30 @@ public final class Searches {
 
     /** Runs a request. It holds no permit during a download, so that a slow store does not lock out other requests. */
     private CompletableFuture<Findings> run(
-            Semaphore permits,
+            Permits permits,
             Executor executor,
             Query query,
             IntSupplier progress,
             Function<Topic, CompletableFuture<Findings>> work) {
         return context.downloads()
                 .retry(
-                        () -> admit(permits, executor, () -> work.apply(topicOf(query.topic(), query.partition()))),
+                        () -> admit(
+                                permits,
+                                query.topic(),
+                                executor,
+                                () -> work.apply(topicOf(query.topic(), query.partition()))),
                         progress);
     }
 
-    private <T> CompletableFuture<T> admit(Semaphore permits, Executor executor, Supplier<CompletableFuture<T>> work) {
+    private <T> CompletableFuture<T> admit(
+            Permits permits, String topic, Executor executor, Supplier<CompletableFuture<T>> work) {
         requireServing();
         CompletableFuture<Void> upToDate = caughtUp.get();
-        if (!permits.tryAcquire()) {
-            throw BrokerException.of(
-                            Reason.BROKER_BUSY, "too many searches or tails are running on this node; retry later")
-                    .retryAfter(Duration.ofSeconds(1));
-        }
+        // The name has not been validated yet.
+        Holder holder = Holder.topic(state.topic(topic).map(Topic::name).orElse("?"), 1);
+        permits.acquire(holder);
         return upToDate.thenComposeAsync(done -> work.get(), executor)
-                .whenComplete((findings, failure) -> permits.release());
+                .whenComplete((findings, failure) -> permits.release(holder));
     }
 
     private void requireServing() {

@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Manages users, rules, quotas and tokens on behalf of one caller. An administrator may manage all of them. Other users
@@ -56,15 +55,6 @@ public final class AccessAdministration {
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
 
-    /**
-     * The maximum number of tokens that users can create for themselves, which amounts to about 2 MiB of heap per user.
-     * A token that is restricted to n permissions counts as n + 1 tokens.
-     */
-    private static final int OWN_TOKENS_MAX = 2_500;
-
-    /** This many provider roles take as much heap as a token, and count as one. */
-    private static final int ROLES_PER_TOKEN = 5;
-
     /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
@@ -72,6 +62,7 @@ public final class AccessAdministration {
     private final AuditTrail trail;
     private final AccessEntries entries;
     private final PasswordChecks passwords;
+    private final TokenLimit tokenLimit;
     private final InstantSource clock;
     private final RandomGenerator random;
 
@@ -87,12 +78,14 @@ public final class AccessAdministration {
             AuditTrail trail,
             AccessEntries entries,
             PasswordChecks passwords,
+            TokenLimit tokenLimit,
             InstantSource clock,
             RandomGenerator random) {
         this.authorizer = authorizer;
         this.trail = trail;
         this.entries = entries;
         this.passwords = passwords;
+        this.tokenLimit = tokenLimit;
         this.clock = clock;
         this.random = random;
     }
@@ -384,7 +377,7 @@ public final class AccessAdministration {
         AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits)
                 .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of());
         if (!isAdministrator()) {
-            requireCapacityFor(token, now);
+            tokenLimit.requireRoomFor(token);
         }
         return change(
                 "create",
@@ -392,21 +385,6 @@ public final class AccessAdministration {
                 () -> removeExpiredTokens(now)
                         .thenCompose(removed -> entries.put(token.toEntry(), Expected.ANYTHING))
                         .thenApply(isNew -> new NewToken(token, secret)));
-    }
-
-    private void requireCapacityFor(AccessToken token, Instant now) {
-        int count = Stream.concat(Stream.of(token), policy().unsortedTokens())
-                .filter(each -> each.owner().equals(token.owner()) && !each.hasExpired(now))
-                .mapToInt(
-                        each -> 1 + each.limits().size() + each.providerRoles().size() / ROLES_PER_TOKEN)
-                .sum();
-        if (count > OWN_TOKENS_MAX) {
-            throw BrokerException.of(
-                    Reason.LIMIT_REACHED,
-                    "a user can create at most %d tokens, counting each of their limits as one more; delete some, or ask an administrator"
-                            .formatted(OWN_TOKENS_MAX),
-                    Map.of("limit", "tokens", "max", Integer.toString(OWN_TOKENS_MAX)));
-        }
     }
 
     private CompletableFuture<Void> removeExpiredTokens(Instant now) {

@@ -62,6 +62,7 @@ public final class Sessions {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final PasswordChecks passwords;
+    private final TokenLimit tokenLimit;
     private final VerifiedHeaderCache knownHeaders;
     private final SignInMetrics metrics = new SignInMetrics();
     private final Audit audit;
@@ -96,6 +97,7 @@ public final class Sessions {
         this.passwords = new PasswordChecks(policy, externalUsers, platform.nanoClock());
         this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
         this.accounts = new Accounts(platform.nanoClock());
+        this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
         this.audit = audit;
         this.createdTopics = new CreatedTopics(broker);
         this.unrestricted =
@@ -353,7 +355,8 @@ public final class Sessions {
     }
 
     AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
-        return new AccessAdministration(authorizer, trail, broker.accessEntries(), passwords, clock, random);
+        return new AccessAdministration(
+                authorizer, trail, broker.accessEntries(), passwords, tokenLimit, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {

@@ -253,6 +253,11 @@ public final class BrokerFixture implements AutoCloseable {
         return start();
     }
 
+    /** Gives most of the heap to queues, which leaves the other memory shares their minimum. */
+    public BrokerFixture withSmallestShares() {
+        return set("mq.queues.state-bytes-max", "600MiB");
+    }
+
     @Override
     public void close() throws IOException {
         if (broker != null) {

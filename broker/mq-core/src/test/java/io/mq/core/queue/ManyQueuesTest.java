@@ -74,7 +74,7 @@ class ManyQueuesTest extends QueueFixture {
         await().until(() -> background.waiting() == 0 && background.used() == 0 && storedBacklogs() > 0);
 
         assertThat(queues().state().backlogFootprint().used()).isLessThan(setting * 3L / 4);
-        assertThat(queues().problems()).isEmpty();
+        assertThat(limitProblems()).isEmpty();
     }
 
     @Test

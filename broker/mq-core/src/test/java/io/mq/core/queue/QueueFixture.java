@@ -9,6 +9,7 @@ import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.Published;
+import io.mq.core.capacity.Capacities;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
@@ -180,5 +181,11 @@ abstract class QueueFixture {
 
     static String text(Record record) {
         return new String(Records.content(record.payload()), StandardCharsets.UTF_8);
+    }
+
+    protected List<String> limitProblems() {
+        Capacities limits = fixture.broker().memory().capacities();
+        limits.sample();
+        return limits.problems();
     }
 }

@@ -92,7 +92,7 @@ class StateMemoryTest extends QueueFixture {
         List<Held> held = new ArrayList<>();
         await().atMost(MANY_STEPS).pollInterval(Duration.ofMillis(20)).until(() -> {
             groups.forEach(group -> held.add(new Held(group, receive(group, 1_000))));
-            return !queues().problems().isEmpty();
+            return !limitProblems().isEmpty();
         });
 
         held.forEach(each -> {
@@ -156,7 +156,7 @@ class StateMemoryTest extends QueueFixture {
 
         await().until(() -> receive(1_000).size() > StateMemory.OPEN_ASSURED);
         assertThat(stateBytes(idle)).isLessThan(SETTING);
-        assertThat(queues().problems()).isEmpty();
+        assertThat(limitProblems()).isEmpty();
     }
 
     @Test
@@ -171,7 +171,7 @@ class StateMemoryTest extends QueueFixture {
                         () -> assertThat(account.used()).isGreaterThan(32 << 10).isLessThan(64 << 10));
 
         assertThatThrownBy(() -> publish(later, List.of(record("m"))))
-                .hasMessageContaining("scheduled messages may use half of the share");
+                .hasMessageContaining("scheduled messages have filled their part");
         publish(record("now"));
     }
 

@@ -1,6 +1,7 @@
 package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
@@ -13,6 +14,7 @@ import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.VerifiedHeaderCache;
 import io.mq.core.session.quota.Account;
 import io.mq.core.session.quota.Accounts;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -53,10 +55,19 @@ class AccessLimitsTest extends SessionFixture {
     }
 
     @Test
-    void nearlyFullMetadataShareRejectsTokensButAcceptsRules() {
+    void nearlyFullMetadataShareRejectsTokensButAcceptsRules() throws IOException {
         user("kim");
+        fixture.withSmallestShares().restart();
+        openSessions();
         MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
-        metadata.charge(metadata.limit() - metadata.used() - 100_000);
+        for (int i = 0; i < 8; i++) {
+            admin.access().createUser("large" + i, Optional.empty(), roles(900)).join();
+        }
+        await().until(() ->
+                metadata.used() < fixture.broker().accessEntries().policy().heapBytes() + 50_000);
+        // Leave less than the headroom that tokens must keep, but more than that of rules.
+        long entries = fixture.broker().accessEntries().policy().heapBytes();
+        metadata.charge(metadata.limit() - metadata.used() - entries / 10);
 
         assertRefused(Reason.LIMIT_REACHED, () -> createToken(admin, "job", Duration.ofDays(1), 0));
         admin.access()

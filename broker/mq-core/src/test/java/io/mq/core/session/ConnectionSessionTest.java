@@ -199,7 +199,7 @@ class ConnectionSessionTest extends SessionFixture {
     @Test
     void recordsAreRefusedWhenMetadataIsFullButCanStillResumeAndClose() {
         MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
-        metadata.charge(metadata.limit());
+        metadata.charge(2 * metadata.limit());
 
         assertRefused(
                 Reason.LIMIT_REACHED, () -> ann.connections().open(9, false).join());

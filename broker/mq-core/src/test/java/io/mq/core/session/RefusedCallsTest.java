@@ -236,7 +236,7 @@ class RefusedCallsTest extends SessionFixture {
     private DynamicTest withRoom(int bytes, String name, Supplier<CompletableFuture<?>> call) {
         return refused(name, Reason.LIMIT_REACHED, () -> {
             MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
-            metadata.charge(metadata.limit() - metadata.used() - bytes);
+            metadata.charge(metadata.limit() + metadata.limit() / 4 - metadata.used() - bytes);
             return call.get();
         });
     }

@@ -8,6 +8,9 @@ import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.tier.Tiering;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
@@ -38,6 +41,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs snapshot jobs on request and on a schedule. Jobs run one at a time, on the leader of the catalog shard.
@@ -60,6 +64,7 @@ public final class Snapshots {
     private final Optional<ObjectStore> store;
     private final Optional<SnapshotOperations> operations;
     private final Shards shards;
+    private final Capacity jobLimit;
     private final BrokerPlatform platform;
 
     /** Reports a job that hangs. A failure is in {@link #problems} instead, where it stays without a retry. */
@@ -111,6 +116,15 @@ public final class Snapshots {
         this.nextAttemptNanos = platform.nanoClock().getAsLong();
         this.nextMarkNanos = nextAttemptNanos;
         this.nextCleanupNanos = nextAttemptNanos;
+        this.jobLimit = shards.capacities()
+                .add(
+                        new Capacity.Description("snapshot-jobs", "snapshot jobs", "try again when one has finished"),
+                        this::jobFill,
+                        () -> Stream.of(new Holder("administrators", jobFill().used())));
+    }
+
+    private synchronized Fill jobFill() {
+        return new Fill(unfinishedJobs, UNFINISHED_JOBS_MAX);
     }
 
     /** @param isFull whether to upload everything, instead of only what the last snapshot lacks */
@@ -270,10 +284,10 @@ public final class Snapshots {
 
     private synchronized SnapshotJob submit(SnapshotJob.Kind kind, Work work) {
         if (unfinishedJobs >= UNFINISHED_JOBS_MAX) {
-            throw BrokerException.of(
+            throw jobLimit.refusal(
                     Reason.LIMIT_REACHED,
-                    "at most %d snapshot jobs can wait or run; try again when one has finished"
-                            .formatted(UNFINISHED_JOBS_MAX));
+                    "at most %d snapshot jobs can wait or run".formatted(UNFINISHED_JOBS_MAX),
+                    UNFINISHED_JOBS_MAX);
         }
         return remember(enqueue(kind, work));
     }

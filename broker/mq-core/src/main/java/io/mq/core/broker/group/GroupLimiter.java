@@ -2,6 +2,9 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
@@ -34,6 +37,7 @@ public final class GroupLimiter {
     private final StateView state;
     private final Subscriptions subscriptions;
     private final Limits limits;
+    private final Capacity groupCount;
     private final GroupSequencer sequencer;
     private final GroupActivity activity;
 
@@ -47,6 +51,14 @@ public final class GroupLimiter {
         this.state = shards.state();
         this.subscriptions = subscriptions;
         this.limits = limits;
+        this.groupCount = shards.capacities()
+                .add(
+                        Capacity.ofSetting(
+                                "mq.limits.groups-max",
+                                "consumer groups",
+                                "delete idle groups with 'mq group prune', set mq.groups.expiration,"),
+                        () -> new Fill(state.groups().size(), limits.groupsMax()),
+                        () -> state.groups().stream().map(group -> Holder.byPrefix("groups", group, 1)));
         this.sequencer = sequencer;
         this.activity = activity;
     }
@@ -78,7 +90,8 @@ public final class GroupLimiter {
         if (surplus > 0 && !evictIdle(groups, surplus)) {
             // Mark the error as retryable. Space can free up at any time, because a group that has never committed can
             // be evicted as soon as its last member leaves.
-            throw Limits.reached("another consumer group", limits.groupsMax(), "mq.limits.groups-max")
+            throw groupCount
+                    .exceededBy("another consumer group", limits.groupsMax())
                     .retryAfter(Subscriptions.CAPACITY_RETRY);
         }
     }

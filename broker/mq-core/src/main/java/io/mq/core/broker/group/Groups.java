@@ -224,10 +224,11 @@ public final class Groups {
     /** @throws BrokerException {@link Reason#LIMIT_REACHED} if the metadata is too long, or a new group does not fit */
     public void requireRoomForOffset(String group, String metadata) {
         if (!fitsMetadata(metadata)) {
-            throw Limits.reached(
+            throw Limits.tooLarge(
                     "metadata of %d characters".formatted(metadata.length()),
                     limits.metadataCharsMax(),
-                    "mq.limits.metadata-chars-max");
+                    "mq.limits.metadata-chars-max",
+                    "shorten it");
         }
         limiter.requireCapacityFor(group);
     }

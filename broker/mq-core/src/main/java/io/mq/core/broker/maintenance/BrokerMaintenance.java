@@ -1,13 +1,14 @@
 package io.mq.core.broker.maintenance;
 
+import io.mq.batch.TemporaryProducers;
 import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.group.GroupRegistry;
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
-import io.mq.core.broker.shard.MetadataMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
@@ -65,10 +66,10 @@ public final class BrokerMaintenance {
     private static final Duration TRANSACTOR_IDLE_MIN = Duration.ofHours(1);
 
     /**
-     * Kafka clients take a new producer id at every start, so theirs expire after this time if there are many. It is
-     * three times as long as librdkafka retries a batch by default, which is longer than other clients do.
+     * Kafka producers and {@linkplain TemporaryProducers temporary ones} expire after this time if there are many. It
+     * is three times as long as they retry a batch, which is also librdkafka's default.
      */
-    private static final Duration KAFKA_PRODUCER_IDLE_MIN = Duration.ofMinutes(15);
+    private static final Duration TEMPORARY_PRODUCER_IDLE_MIN = TemporaryProducers.RETRY_TIME_MAX.multipliedBy(3);
 
     /**
      * The intervals and limits of the maintenance tasks.
@@ -261,8 +262,8 @@ public final class BrokerMaintenance {
         boolean expiresEarly = metadata.needsRoomForTransactors() && mayExpireEarly(TRANSACTOR_IDLE_MIN);
         expireIdleFor(expiresEarly ? TRANSACTOR_IDLE_MIN : expiration, this::expireTransactors);
         if (metadata.needsRoomForProducers(schedule.producersMax, schedule.producerPartitionsMax)
-                && mayExpireEarly(KAFKA_PRODUCER_IDLE_MIN)) {
-            expireIdleFor(KAFKA_PRODUCER_IDLE_MIN, this::expireKafkaProducers);
+                && mayExpireEarly(TEMPORARY_PRODUCER_IDLE_MIN)) {
+            expireIdleFor(TEMPORARY_PRODUCER_IDLE_MIN, this::expireTemporaryProducers);
         }
     }
 
@@ -276,6 +277,11 @@ public final class BrokerMaintenance {
         if (clockJumps.hasJumpedWithin(idle)) {
             // Skip the expiry, because the clock has recently jumped forward and active producers may look idle.
             // Expiring an active producer would discard its sequence numbers, so a retried batch could be stored twice.
+            expiryTask.skipped(
+                    "expiry after " + idle.toMinutes() + " min",
+                    0,
+                    idle.multipliedBy(2),
+                    "the wall clock keeps jumping forward; synchronize it, and do not suspend this machine");
             return;
         }
         shards.all().stream()
@@ -290,12 +296,12 @@ public final class BrokerMaintenance {
                 ids -> new ExpireProducersCommand(ids, idleSince));
     }
 
-    private void expireKafkaProducers(Shard shard, Instant idleSince) {
+    private void expireTemporaryProducers(Shard shard, Instant idleSince) {
         ProducerStates producers = shard.state().producers();
         expire(
                 shard,
                 producers.idleSince(idleSince).stream()
-                        .filter(producers::isKafka)
+                        .filter(producers::isTemporary)
                         .toList(),
                 ids -> new ExpireProducersCommand(ids, idleSince));
     }
@@ -308,7 +314,10 @@ public final class BrokerMaintenance {
     private void expire(Shard shard, List<Long> idle, Function<List<Long>, Command<Integer>> command) {
         for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
             List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
-            expiryTask.start("shard " + shard.number(), () -> shard.journal().submit(command.apply(some)));
+            Command<Integer> expiry = command.apply(some);
+            expiryTask.start(
+                    expiry.type() + " in shard " + shard.number(),
+                    () -> shard.journal().submit(expiry));
         }
     }
 

@@ -20,7 +20,6 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.state.producer.KafkaSequences;
-import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.topic.Catalog;
 import java.time.InstantSource;
 import java.util.Map;
@@ -42,6 +41,7 @@ public final class BatchPublisher {
     private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
 
     private final Shards shards;
+    private final ProducerLimiter limiter;
     private final ProducerOpener opener;
     private final Appender appender;
     private final Limits limits;
@@ -50,7 +50,8 @@ public final class BatchPublisher {
 
     public BatchPublisher(Shards shards, Appender appender, Limits limits, InstantSource clock) {
         this.shards = shards;
-        this.opener = new ProducerOpener(shards, limits.producersMax(), clock);
+        this.limiter = new ProducerLimiter(shards, limits.producersMax(), limits.producerPartitionsMax());
+        this.opener = new ProducerOpener(shards, limiter, clock);
         this.appender = appender;
         this.limits = limits;
     }
@@ -136,7 +137,7 @@ public final class BatchPublisher {
         Shard shard = shards.of(topic, Catalog.require(topic, partition).partition());
         shard.requireKafkaLevel();
         if (batch.producerId() != 0) {
-            ProducerOpener.requireCapacityFor(batch.producerId(), shard, limits.producersMax());
+            limiter.requireRoomForProducer(batch.producerId(), topic, shard);
             batch.stampProducer(batch.producerId(), KafkaSequences.mark(batch.producerEpoch()), batch.baseSequence());
         }
         return publish(topic, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW, Optional.empty());
@@ -153,7 +154,7 @@ public final class BatchPublisher {
         requireValid(topic, batch);
         PartitionId partition = partition(topic, wanted, batch, id);
         if (batch.producerId() != 0) {
-            requireCapacityFor(batch.producerId(), partition, shards.of(topic, partition.partition()));
+            limiter.requireRoomForSequences(batch.producerId(), topic, partition);
         }
         return appender.append(topic, partition, batch, due, id);
     }
@@ -231,16 +232,5 @@ public final class BatchPublisher {
         }
         requireMayChoosePartition(topic);
         return topic.partition(partitioner.choose(topic, Optional.empty(), id));
-    }
-
-    private void requireCapacityFor(long producerId, PartitionId partition, Shard shard) {
-        ProducerStates producers = shard.state().producers();
-        if (producers.sequencesSize() >= limits.producerPartitionsMax()
-                && !producers.hasSequences(producerId, partition)) {
-            throw Limits.reached(
-                    "another partition of a producer",
-                    limits.producerPartitionsMax(),
-                    "mq.limits.producer-partitions-max");
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.core.broker.publish;
 
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.deduplication.ExpireIdsCommand;
@@ -9,18 +10,14 @@ import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
-import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.deduplication.RememberedId;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -33,21 +30,16 @@ public final class Deduplicator {
     private static final int WAITING_OVERHEAD_BYTES = 600;
 
     private final Shards shards;
-    private final MemoryAccount metadata;
+    private final MetadataMemory metadata;
     private final MemoryAccount journal;
     private final InstantSource clock;
-    private final BackgroundTask capacity;
-
-    /** The topics that have refused an id, and may still have no room. */
-    private final Set<String> full = ConcurrentHashMap.newKeySet();
 
     /** @param clock must not run ahead, because it ends windows */
-    public Deduplicator(Shards shards, MemoryAccount metadata, MemoryAccount journal, InstantSource clock) {
+    public Deduplicator(Shards shards, MetadataMemory metadata, MemoryAccount journal, InstantSource clock) {
         this.shards = shards;
         this.metadata = metadata;
         this.journal = journal;
         this.clock = clock;
-        this.capacity = shards.tasks().add("new deduplication ids are refused");
     }
 
     /** Returns the place of the first message with an id, as far as this node has applied the shards' commands. */
@@ -98,40 +90,17 @@ public final class Deduplicator {
 
     /** @throws BrokerException {@link Reason#LIMIT_REACHED} if the topic cannot remember another id for its whole window */
     public void requireRoom(Topic topic) {
-        if (!hasRoom(topic, 0)) {
-            full.add(topic.name());
-            throw metadata.refusal(
-                    Reason.LIMIT_REACHED,
-                    "deduplication ids may use half of the share, and those of one topic 3/8. Topic '%s' has %d of %d ids; retry when some have expired, shorten the deduplication_window of the topics with the most (metric mq_topic_deduplication_ids)"
-                            .formatted(
-                                    topic.name(),
-                                    countOf(topic),
-                                    sum(DeduplicationIds::heapBytes) / DeduplicationIds.ID_HEAP_BYTES));
-        }
-    }
-
-    /** The limit for one topic keeps it from locking out the others. */
-    private boolean hasRoom(Topic topic, long bytes) {
-        long eighth = metadata.limit() / 8;
-        return countOf(topic) * DeduplicationIds.ID_HEAP_BYTES + bytes < 3 * eighth
-                && sum(DeduplicationIds::heapBytes) + bytes < 4 * eighth
-                && metadata.used() + bytes < 7 * eighth;
+        metadata.requireRoomForId(topic);
     }
 
     /** Returns the number of ids that a topic keeps in memory. */
     public long countOf(Topic topic) {
-        return sum(ids -> ids.countOf(topic.id()));
+        return shards.all().stream()
+                .mapToLong(shard -> shard.state().deduplicationIds().countOf(topic.id()))
+                .sum();
     }
 
-    private long sum(ToLongFunction<DeduplicationIds> figure) {
-        long sum = 0;
-        for (Shard shard : shards.all()) {
-            sum += figure.applyAsLong(shard.state().deduplicationIds());
-        }
-        return sum;
-    }
-
-    /** Frees expired ids and reports full topics, until the scheduler is shut down. */
+    /** Frees expired ids until the scheduler is shut down. */
     public void startOn(ScheduledExecutorService scheduler) {
         BackgroundTask expiry = shards.tasks().add("deduplication ids cannot be expired");
         expiry.repeat(scheduler, Duration.ofSeconds(1), () -> {
@@ -143,23 +112,6 @@ public final class Deduplicator {
                             "shard " + shard.number(), () -> shard.journal().submit(new ExpireIdsCommand(now)));
                 }
             }
-            full.forEach(this::reportCapacity);
         });
-    }
-
-    private void reportCapacity(String name) {
-        String subject = "topic '%s'".formatted(name);
-        // The margin keeps the report steady while each expired page is filled again at once.
-        if (shards.state()
-                .topic(name)
-                .filter(topic -> !hasRoom(topic, metadata.limit() / 64))
-                .isPresent()) {
-            capacity.blocked(
-                    subject,
-                    "the ids fill their part of the memory share 'metadata'; shorten the deduplication_window, or raise -Xmx");
-        } else {
-            full.remove(name);
-            capacity.succeeded(subject);
-        }
     }
 }

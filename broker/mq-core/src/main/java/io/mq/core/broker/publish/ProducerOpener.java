@@ -1,6 +1,5 @@
 package io.mq.core.broker.publish;
 
-import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.producer.AdoptProducerCommand;
@@ -11,7 +10,6 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import io.mq.core.state.producer.ProducerState;
-import io.mq.core.state.producer.ProducerStates;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -36,12 +34,12 @@ final class ProducerOpener {
     private static final int ATTEMPTS = 5;
 
     private final Shards shards;
-    private final int producersMax;
+    private final ProducerLimiter limiter;
     private final InstantSource clock;
 
-    ProducerOpener(Shards shards, int producersMax, InstantSource clock) {
+    ProducerOpener(Shards shards, ProducerLimiter limiter, InstantSource clock) {
         this.shards = shards;
-        this.producersMax = producersMax;
+        this.limiter = limiter;
         this.clock = clock;
     }
 
@@ -59,16 +57,9 @@ final class ProducerOpener {
     CompletableFuture<Opened> open(Topic topic, ProducerOpenRequest opening) {
         long producerId = opening.producerId();
         List<Shard> targets = targetShards(opening.shard());
-        requireCapacityFor(producerId, shards.catalog(), producersMax);
+        limiter.requireRoomForProducer(producerId, topic, shards.catalog());
         Instant now = Instant.ofEpochMilli(clock.millis());
         return open(new Attempt(topic, producerId, opening.after(), targets, now), ATTEMPTS);
-    }
-
-    static void requireCapacityFor(long producerId, Shard shard, int producersMax) {
-        ProducerStates known = shard.state().producers();
-        if (known.size() >= producersMax && known.find(producerId).isEmpty()) {
-            throw Limits.reached("another producer", producersMax, "mq.limits.producers-max");
-        }
     }
 
     /** Returns the shards other than the catalog that must adopt the new epoch. */

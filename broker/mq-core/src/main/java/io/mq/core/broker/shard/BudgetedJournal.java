@@ -1,5 +1,6 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.LogPosition;
@@ -57,9 +58,9 @@ public record BudgetedJournal(
         if (!memory.tryAcquire(bytes, mayUseReserve ? memory.limit() : memory.limit() / 16 * 15)) {
             return CompletableFuture.failedFuture(memory.refusal());
         }
-        long metadataBytes;
+        MetadataMemory.Reservation added;
         try {
-            metadataBytes = metadata.admit(state, command);
+            added = metadata.admit(state, command);
         } catch (BrokerException e) {
             memory.release(bytes);
             return CompletableFuture.failedFuture(e);
@@ -69,9 +70,7 @@ public record BudgetedJournal(
         CompletableFuture<R> answer = new CompletableFuture<>();
         var unused = journal.submit(command, size).whenComplete((result, failure) -> {
             memory.release(bytes);
-            if (metadataBytes > 0) {
-                metadata.commandCompleted(metadataBytes, failure == null);
-            }
+            added.complete(failure == null);
             if (failure == null) {
                 answer.complete(result);
             } else {

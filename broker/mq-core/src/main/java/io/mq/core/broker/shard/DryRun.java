@@ -48,7 +48,7 @@ public final class DryRun {
         }
         if (shard.journal() instanceof BudgetedJournal journal) {
             var reserved = journal.metadata().admit(shard.state(), command);
-            releases.add(() -> journal.metadata().commandCompleted(reserved, false));
+            releases.add(() -> reserved.complete(false));
         }
     }
 

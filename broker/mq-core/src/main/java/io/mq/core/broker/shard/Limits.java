@@ -57,11 +57,8 @@ public record Limits(
         return Math.min(topic.config().messageBytesMax().orElse(messageBytesMax), messageBytesMax);
     }
 
-    public static BrokerException reached(String what, long max, String key) {
-        return reached(what, max, key, "delete some");
-    }
-
-    public static BrokerException reached(String what, long max, String key, String remedy) {
+    /** Returns the error for a value in one request. A limit that clients can fill is a {@code Capacity} instead. */
+    public static BrokerException tooLarge(String what, long max, String key, String remedy) {
         return BrokerException.of(
                 Reason.LIMIT_REACHED,
                 "%s would exceed the limit of %d; %s or raise %s".formatted(what, max, remedy, key),

@@ -1,6 +1,7 @@
 package io.mq.core.broker.shard;
 
 import io.mq.batch.Partitioner;
+import io.mq.core.capacity.Capacities;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.deletion.Deletions;
 import io.mq.core.message.Topic;
@@ -26,6 +27,7 @@ public final class Shards {
     private final boolean isReplicated;
     private final Deletions deletions;
     private final BackgroundTasks tasks;
+    private final Capacities capacities;
 
     /**
      * Caches the result of {@code distributesCoordinators()} once it is true. The result depends on the shards' feature
@@ -37,8 +39,13 @@ public final class Shards {
         this(all, isReplicated, System::nanoTime);
     }
 
-    /** @param isReplicated whether the shards are replicated to other nodes */
     public Shards(List<Shard> all, boolean isReplicated, LongSupplier nanoClock) {
+        this(all, isReplicated, nanoClock, new Capacities());
+    }
+
+    /** @param isReplicated whether the shards are replicated to other nodes */
+    public Shards(List<Shard> all, boolean isReplicated, LongSupplier nanoClock, Capacities capacities) {
+        this.capacities = capacities;
         this.all = List.copyOf(all);
         this.state = new StateView(all.stream().map(Shard::state).toList());
         this.isReplicated = isReplicated;
@@ -60,6 +67,11 @@ public final class Shards {
     /** Returns the background tasks that maintain these shards. */
     public BackgroundTasks tasks() {
         return tasks;
+    }
+
+    /** Returns the node's reported limits. */
+    public Capacities capacities() {
+        return capacities;
     }
 
     public List<Shard> all() {

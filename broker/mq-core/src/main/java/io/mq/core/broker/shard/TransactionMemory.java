@@ -1,5 +1,7 @@
 package io.mq.core.broker.shard;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
 import io.mq.core.command.transaction.PrepareCommand;
 import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.error.BrokerException;
@@ -10,6 +12,7 @@ import io.mq.core.state.ShardState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Limits the heap of the transactions that are prepared, or that wait for another shard or for a seek. A transaction is
@@ -20,8 +23,12 @@ public final class TransactionMemory {
     /** Most transactions are decided within milliseconds, which frees their memory. */
     private static final Duration RETRY = Duration.ofMillis(100);
 
+    private static final String ADVICE =
+            "try again later, resolve the transactions in doubt that 'mq transaction list' shows";
+
     private final List<ShardState> shards;
     private final MemoryAccount account;
+    private final Capacity perUser;
 
     /** The bytes of waiting requests and of prepares in flight, by transaction id. Guarded by {@code this}. */
     private final Totals<String> reserved = new Totals<>();
@@ -35,7 +42,29 @@ public final class TransactionMemory {
     public TransactionMemory(List<ShardState> shards, MemoryAccount account) {
         this.shards = shards;
         this.account = account;
+        account.report(xaLimit(), ADVICE, this::holders);
+        this.perUser = account.capacities()
+                .addPerHolder(
+                        account.describePart("per-user", "transactions", ADVICE),
+                        userLimit(xaLimit()),
+                        () -> holders().filter(Holder::isSignedIn));
         measure();
+    }
+
+    private Stream<Holder> holders() {
+        return Stream.concat(
+                Holder.users(reservedByUser.asMap()),
+                shards.stream()
+                        .flatMap(shard -> Holder.users(shard.transactions().heapBytesByOwner())));
+    }
+
+    /** XA transactions may stay in doubt for hours, so they must leave room for commits across shards. */
+    private long xaLimit() {
+        return account.limit() / 8 * 7;
+    }
+
+    private static long userLimit(long limit) {
+        return limit / 4 * 3;
     }
 
     /** Updates the account, after decisions and after prepares through other nodes. Must be called regularly. */
@@ -55,8 +84,7 @@ public final class TransactionMemory {
      */
     public synchronized void acquire(String id, String user, boolean isXa, long bytes) {
         if (reserved.of(id) == 0) {
-            // XA transactions may stay in doubt for hours, so they must leave room for commits across shards.
-            requireRoom(user, bytes, isXa ? account.limit() / 8 * 7 : account.limit());
+            requireRoom(user, bytes, isXa ? xaLimit() : account.limit());
         }
         reserve(id, user, bytes);
     }
@@ -85,13 +113,12 @@ public final class TransactionMemory {
 
     private void requireRoom(String user, long bytes, long limit) {
         measure();
-        String advice = "try again later, resolve the transactions in doubt that 'mq transaction list' shows";
         if (!fits(bytes, account.used(), limit, owner -> true)) {
-            throw account.refusal(Reason.BROKER_BUSY, advice).retryAfter(RETRY);
+            throw account.refusal(Reason.BROKER_BUSY, ADVICE).retryAfter(RETRY);
         }
-        long userLimit = limit / 4 * 3;
+        long userLimit = userLimit(limit);
         if (!user.isEmpty() && !fits(bytes, usedBy(user), userLimit, user::equals)) {
-            throw account.refusalOfUser(Reason.BROKER_BUSY, userLimit, advice).retryAfter(RETRY);
+            throw account.refusalOfUser(perUser, Reason.BROKER_BUSY, userLimit).retryAfter(RETRY);
         }
     }
 

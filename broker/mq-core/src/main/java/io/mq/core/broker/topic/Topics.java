@@ -6,6 +6,9 @@ import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.topic.AlterTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
@@ -56,6 +59,8 @@ public final class Topics {
     private final int segmentBytes;
     private final boolean hasObjectStore;
     private final InstantSource clock;
+    private final Capacity topicCount;
+    private final Capacity partitionCount;
 
     /**
      * The hook that runs before a topic is deleted. Set once during startup. It is not a constructor argument because
@@ -84,6 +89,17 @@ public final class Topics {
         this.segmentBytes = segmentBytes;
         this.hasObjectStore = hasObjectStore;
         this.clock = clock;
+        this.topicCount = shards.capacities()
+                .add(
+                        Capacity.ofSetting("mq.limits.topics-max", "topics", "delete some"),
+                        () -> new Fill(state.topicCount(), limits.topicsMax()),
+                        () -> state.topics().stream().map(topic -> Holder.byPrefix("topics", topic.name(), 1)));
+        this.partitionCount = shards.capacities()
+                .add(
+                        Capacity.ofSetting("mq.limits.partitions-max", "partitions", "delete some topics"),
+                        () -> new Fill(state.partitionCount(), limits.partitionsMax()),
+                        () -> state.topics().stream()
+                                .map(topic -> Holder.byPrefix("topics", topic.name(), topic.partitions())));
     }
 
     /**
@@ -292,24 +308,24 @@ public final class Topics {
 
     private void requireCapacityFor(int newTopics, int topicPartitions, int newPartitions) {
         if (state.topicCount() + newTopics > limits.topicsMax()) {
-            throw Limits.reached("another topic", limits.topicsMax(), "mq.limits.topics-max");
+            throw topicCount.exceededBy("another topic", limits.topicsMax());
         }
         if (topicPartitions > limits.topicPartitionsMax()) {
-            throw Limits.reached(
+            throw Limits.tooLarge(
                     "a topic of %d partitions".formatted(topicPartitions),
                     limits.topicPartitionsMax(),
-                    "mq.limits.topic-partitions-max");
+                    "mq.limits.topic-partitions-max",
+                    "use fewer");
         }
         if (state.partitionCount() + newPartitions > limits.partitionsMax()) {
-            throw Limits.reached(
-                    "%d more partitions".formatted(newPartitions), limits.partitionsMax(), "mq.limits.partitions-max");
+            throw partitionCount.exceededBy("%d more partitions".formatted(newPartitions), limits.partitionsMax());
         }
     }
 
     private void requireWithinLimits(TopicConfig config) {
         int messageBytesMax = config.messageBytesMax().orElse(0);
         if (messageBytesMax > limits.messageBytesMax()) {
-            throw Limits.reached(
+            throw Limits.tooLarge(
                     "config.message_bytes_max = " + messageBytesMax,
                     limits.messageBytesMax(),
                     "mq.limits.message-bytes-max",

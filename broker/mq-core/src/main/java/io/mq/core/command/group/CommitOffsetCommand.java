@@ -45,7 +45,7 @@ public record CommitOffsetCommand(
     public CommandTraits traits() {
         return new CommandTraits(
                 List.of(),
-                budget -> budget.reserveOffsets(budget.offsetGrowth(group, partition, metadata)),
+                budget -> budget.reserveOffset(group, partition, metadata),
                 QueueGrowth.NONE,
                 Reserve.IF_SMALL,
                 OptionalLong.empty());

@@ -55,9 +55,9 @@ public record SeekCommand(String group, Instant soughtAt, List<Target> targets)
     public CommandTraits traits() {
         return new CommandTraits(
                 List.of(),
-                budget -> budget.reserveOffsets(targets.stream()
-                        .mapToLong(target -> budget.offsetGrowth(group, target.partition, ""))
-                        .sum()),
+                budget -> targets.stream()
+                        .mapToLong(target -> budget.reserveOffset(group, target.partition, ""))
+                        .sum(),
                 QueueGrowth.NONE,
                 Reserve.IF_SMALL,
                 OptionalLong.empty());

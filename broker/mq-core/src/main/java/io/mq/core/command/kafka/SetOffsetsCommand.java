@@ -11,7 +11,9 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Unpacker;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * Commits a group's offsets in one shard by Kafka's rules: an offset may move backward, or lie outside the
@@ -49,13 +51,19 @@ public record SetOffsetsCommand(
     }
 
     private long reserveIn(MetadataBudget budget) {
-        List<Offset> stored =
-                offsets.stream().filter(each -> each.offset != Offset.DELETED).toList();
-        return budget.reserveOffsets(budget.readerGrowth(
-                        group, stored.stream().map(Offset::partition).toList())
-                + stored.stream()
-                        .mapToLong(each -> budget.offsetGrowth(group, each.partition, each.metadata))
-                        .sum());
+        Map<Integer, List<Offset>> byTopic = offsets.stream()
+                .filter(each -> each.offset != Offset.DELETED)
+                .collect(Collectors.groupingBy(each -> each.partition.topicId()));
+        long bytes = 0;
+        for (var topic : byTopic.entrySet()) {
+            long growth =
+                    budget.readerGrowth(group, topic.getKey(), topic.getValue().size())
+                            + topic.getValue().stream()
+                                    .mapToLong(each -> budget.offsetGrowth(group, each.partition, each.metadata))
+                                    .sum();
+            bytes += budget.reserveOffsets(group, topic.getKey(), growth);
+        }
+        return bytes;
     }
 
     @Override

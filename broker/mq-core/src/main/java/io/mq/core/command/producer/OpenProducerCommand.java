@@ -47,7 +47,7 @@ public record OpenProducerCommand(long producerId, int topicId, Instant openedAt
     public CommandTraits traits() {
         return new CommandTraits(
                 List.of(),
-                budget -> budget.reserveProducer(producerId),
+                budget -> budget.reserveProducer(producerId, topicId),
                 QueueGrowth.NONE,
                 Reserve.IF_SMALL,
                 OptionalLong.empty());

@@ -155,12 +155,10 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
     }
 
     CommandTraits.MetadataCost metadataCost(TransactionHeader header) {
-        return budget -> {
-            long offsetBytes = offsets.stream()
-                    .mapToLong(part -> Math.max(0, budget.offsetGrowth(part.group, part.partition, part.metadata)))
-                    .sum();
-            return budget.reserveTransaction(header.transactor(), header.owner(), header.coordinator(), offsetBytes);
-        };
+        return budget -> budget.reserveTransactor(header.transactor(), header.owner(), header.coordinator())
+                + offsets.stream()
+                        .mapToLong(part -> budget.reserveOffset(part.group, part.partition, part.metadata))
+                        .sum();
     }
 
     /** Returns the estimated heap size of a transaction's row with these parts. */

@@ -2,13 +2,18 @@ package io.mq.core.queue.context;
 
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Fill;
+import io.mq.core.capacity.Holder;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.state.StateView;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Limits the heap that the state of all queues and scheduled messages uses.
@@ -74,8 +79,16 @@ public final class StateMemory {
 
     public static final int OPEN_ASSURED = 100;
 
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final String ADVICE = "settle, redrive or skip some messages";
+
     private final StateView state;
     private final MemoryAccount account;
+    private final Capacity whole;
+    private final Capacity scheduled;
+    private final Capacity selectors;
+
+    private volatile Supplier<Stream<Holder>> selectorHolders = Stream::empty;
 
     /**
      * The estimated current footprint: the last measurement, plus the reservations of all commands that had not
@@ -97,7 +110,36 @@ public final class StateMemory {
     public StateMemory(StateView state, MemoryAccount account) {
         this.state = state;
         this.account = account;
+        this.whole = account.report(account.limit(), ADVICE, () -> Stream.concat(backlogHolders(), scheduleHolders()));
+        this.scheduled = account.capacities()
+                .add(
+                        account.describePart("scheduled", "scheduled messages", "wait until some are due, cancel some"),
+                        () -> new Fill(scheduledBytes, percent(SCHEDULED_PERCENT)),
+                        this::scheduleHolders);
+        this.selectors = account.capacities()
+                .add(
+                        account.describePart("selectors", "selectors", "close some consumers, shorten their selectors"),
+                        () -> new Fill(selectionBytes.get(), percent(SELECTIONS_PERCENT)),
+                        () -> selectorHolders.get());
         measure();
+    }
+
+    private Stream<Holder> backlogHolders() {
+        return state.queueGroups().stream()
+                .flatMap(group -> state.topicsOf(group).stream()
+                        .flatMap(topic -> state.backlogs(group, topic).stream())
+                        .map(backlog -> Holder.group(group, backlog.footprint().used())));
+    }
+
+    private Stream<Holder> scheduleHolders() {
+        return state.delayIndexes()
+                .flatMap(index -> state.topic(index.log().topicId()).stream()
+                        .map(topic -> Holder.topic(topic.name(), index.heapBytes())));
+    }
+
+    /** Sets the source of the groups that use selectors, which is created after this object. */
+    public void setSelectorHolders(Supplier<Stream<Holder>> holders) {
+        selectorHolders = holders;
     }
 
     /** Measures the current footprint. Must be called several times a second, by one thread at a time. */
@@ -110,6 +152,10 @@ public final class StateMemory {
         Footprint found = state.backlogFootprint().plus(Footprint.of(scheduledBytes + selectionBytes.get()));
         account.charge(found.used() - measured.used());
         measured = found;
+        if (isShort()) {
+            // Queues pause instead of failing.
+            whole.countRefusal();
+        }
         synchronized (this) {
             estimate = found.plus(everClaimed.minus(appliedBefore));
         }
@@ -154,9 +200,8 @@ public final class StateMemory {
 
     public void requireMemoryToSchedule() {
         if (scheduledBytes >= percent(SCHEDULED_PERCENT)) {
-            throw account.refusal(
-                    Reason.LIMIT_REACHED,
-                    "scheduled messages may use half of the share; wait until some are due, cancel some");
+            throw account.refusalOfPart(scheduled, Reason.LIMIT_REACHED, "scheduled messages")
+                    .retryAfter(RETRY);
         }
         requireBelow(FULL_PERCENT);
     }
@@ -172,9 +217,7 @@ public final class StateMemory {
 
     public void reserveSelection(long bytes) {
         if (bytes > 0 && !hasRoomForSelections(bytes)) {
-            throw account.refusal(
-                    Reason.LIMIT_REACHED,
-                    "the selectors of consumers may use a quarter of the share; close some consumers, shorten their selectors");
+            throw account.refusalOfPart(selectors, Reason.LIMIT_REACHED, "the selectors of consumers");
         }
         chargeSelections(bytes);
     }
@@ -205,7 +248,7 @@ public final class StateMemory {
 
     private void requireBelow(int peakPercent) {
         if (measured.peak() >= percent(peakPercent)) {
-            throw account.refusal(Reason.LIMIT_REACHED, "settle, redrive or skip some messages");
+            throw account.refusal(Reason.LIMIT_REACHED, ADVICE);
         }
     }
 

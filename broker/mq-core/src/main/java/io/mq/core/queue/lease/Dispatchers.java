@@ -1,5 +1,7 @@
 package io.mq.core.queue.lease;
 
+import io.mq.core.capacity.Capacity;
+import io.mq.core.capacity.Holder;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
@@ -26,6 +28,7 @@ public final class Dispatchers {
     private final DeliveryConfig config;
     private final Throttles throttles;
     private final PrioritySearches searches;
+    private final Capacity memberLimit;
 
     /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
     private final Map<Integer, Map<String, Served>> byTopic = new ConcurrentHashMap<>();
@@ -43,6 +46,16 @@ public final class Dispatchers {
         this.config = config;
         this.throttles = new Throttles(context);
         this.searches = new PrioritySearches(context);
+        this.memberLimit = config.addSubscriptionLimit(
+                context.background().capacities(),
+                "queues",
+                this::count,
+                () -> all().map(served -> Holder.byPrefix("groups", served.group, served.members.size())));
+        context.memory()
+                .setSelectorHolders(() -> all().flatMap(served -> served.members.stream()
+                        .map(member -> Holder.group(
+                                served.group,
+                                member.request.selection().selector().heapBytes()))));
     }
 
     /**
@@ -77,7 +90,7 @@ public final class Dispatchers {
         if (closeReason != null) {
             throw closeReason;
         }
-        config.requireCapacity(members);
+        config.requireCapacity(memberLimit, members);
     }
 
     /** Throws if {@link #add} would refuse a member with this selector. */

@@ -86,6 +86,10 @@ public final class ConnectionRecords implements StatePart {
         return heldBytesByUser.of(user);
     }
 
+    public Map<String, Long> heldBytesByUser() {
+        return heldBytesByUser.asMap();
+    }
+
     /** Returns the user of a claim's connection, or an empty string if that connection is anonymous or has ended. */
     public String userOf(Claim claim) {
         return findRecord(claim.connection()).map(Claim::name).orElse("");

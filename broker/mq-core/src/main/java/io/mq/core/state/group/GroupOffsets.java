@@ -16,6 +16,7 @@ import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.Totals;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -40,7 +41,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -98,7 +98,7 @@ public final class GroupOffsets implements StatePart {
     private final Generations generations = new Generations();
 
     private final TopicReaders readers = new TopicReaders();
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final Totals<Integer> heapBytesByTopic = new Totals<>();
 
     public GroupOffsets(
             Logs logs,
@@ -135,9 +135,9 @@ public final class GroupOffsets implements StatePart {
         return readers;
     }
 
-    /** Returns the estimated heap size of all offsets. */
-    public long heapBytes() {
-        return heapBytes.get();
+    /** Returns the estimated heap size of a topic's offsets. */
+    public long heapBytesOf(int topicId) {
+        return heapBytesByTopic.of(topicId);
     }
 
     /** Returns the estimated heap size of one offset. */
@@ -297,7 +297,7 @@ public final class GroupOffsets implements StatePart {
     }
 
     private void forget(GroupOffset offset) {
-        heapBytes.addAndGet(-heapBytes(offset));
+        heapBytesByTopic.add(offset.partition().topicId(), -heapBytes(offset));
         readers.count(offset, -1);
         changes.remove(offset.key());
         generations.forget(offset.key());
@@ -322,7 +322,7 @@ public final class GroupOffsets implements StatePart {
     private void put(GroupOffset offset) {
         GroupOffset replaced = byGroup.computeIfAbsent(offset.group(), g -> new ConcurrentHashMap<>())
                 .put(offset.partition(), offset);
-        heapBytes.addAndGet(heapBytes(offset) - heapBytes(replaced));
+        heapBytesByTopic.add(offset.partition().topicId(), heapBytes(offset) - heapBytes(replaced));
         if (replaced == null) {
             readers.count(offset, 1);
         }
@@ -356,7 +356,7 @@ public final class GroupOffsets implements StatePart {
     @Override
     public void clear() {
         byGroup.clear();
-        heapBytes.set(0);
+        heapBytesByTopic.clear();
         readers.clear();
         generations.clear();
     }

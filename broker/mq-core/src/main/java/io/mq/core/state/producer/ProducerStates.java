@@ -4,6 +4,7 @@ import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 
 import io.mq.batch.RecordBatch;
+import io.mq.batch.TemporaryProducers;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
@@ -114,6 +115,15 @@ public final class ProducerStates implements StatePart {
     /** Returns the number of (producer, partition) pairs that have sequence state. */
     public int sequencesSize() {
         return sequences.size();
+    }
+
+    public int sequenceCountOf(int topicId) {
+        return sequences.sizeOf(topicId);
+    }
+
+    /** Returns the number of producers that have written to a topic. Each counts for only one of its topics. */
+    public long countOf(int topicId) {
+        return sequences.producerCountOf(topicId);
     }
 
     /**
@@ -251,7 +261,15 @@ public final class ProducerStates implements StatePart {
                 && (!producers.containsKey(batch.producerId()) || isKafka(batch.producerId()));
     }
 
-    public boolean isKafka(long producerId) {
+    /** Returns whether a producer retries only for minutes, and its id ends with its process. */
+    public boolean isTemporary(long producerId) {
+        return isKafka(producerId)
+                || find(producerId)
+                        .filter(producer -> TemporaryProducers.isMarked(producer.epoch()))
+                        .isPresent();
+    }
+
+    private boolean isKafka(long producerId) {
         return find(producerId)
                 .filter(producer -> KafkaSequences.isMarked(producer.epoch()))
                 .isPresent();

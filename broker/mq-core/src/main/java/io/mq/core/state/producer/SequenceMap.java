@@ -1,5 +1,6 @@
 package io.mq.core.state.producer;
 
+import io.mq.core.memory.Totals;
 import io.mq.core.message.PartitionId;
 import java.util.Collections;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * without a full scan, which would stall active producers.
  *
  * <p>Any thread may call {@link #find}, {@link #contains}, {@link #hasProducer}, {@link #producersOf} and
- * {@link #size}. All other methods are for the single thread that modifies the map.
+ * the methods that count. All other methods are for the single thread that modifies the map.
  */
 final class SequenceMap {
 
@@ -27,6 +28,9 @@ final class SequenceMap {
 
     /** An index of the keys by topic id. Invariant: no set is empty. */
     private final Map<Integer, Set<ProducerSequences.Key>> byTopic = new ConcurrentHashMap<>();
+
+    /** The number of producers by topic id. A producer with several topics counts for the oldest. */
+    private final Totals<Integer> producersByTopic = new Totals<>();
 
     /** Returns the sequence state for a key, or {@link ProducerSequences#NONE} if there is none. */
     ProducerSequences find(ProducerSequences.Key key) {
@@ -47,6 +51,21 @@ final class SequenceMap {
 
     int size() {
         return byKey.size();
+    }
+
+    int sizeOf(int topicId) {
+        return byTopic.getOrDefault(topicId, Set.of()).size();
+    }
+
+    long producerCountOf(int topicId) {
+        return producersByTopic.of(topicId);
+    }
+
+    private void countProducer(long producerId, int change) {
+        NavigableSet<PartitionId> partitions = byProducer.get(producerId);
+        if (partitions != null) {
+            producersByTopic.add(partitions.first().topicId(), change);
+        }
     }
 
     /** Returns the number of producers that have sequence state. */
@@ -73,7 +92,9 @@ final class SequenceMap {
 
     void put(ProducerSequences.Key key, ProducerSequences sequences) {
         if (byKey.put(key, sequences) == null) {
+            countProducer(key.producerId(), -1);
             byProducer.computeIfAbsent(key.producerId(), id -> new TreeSet<>()).add(key.partition());
+            countProducer(key.producerId(), 1);
             byTopic.computeIfAbsent(key.partition().topicId(), id -> ConcurrentHashMap.newKeySet(1))
                     .add(key);
         }
@@ -83,10 +104,12 @@ final class SequenceMap {
         byKey.clear();
         byProducer.clear();
         byTopic.clear();
+        producersByTopic.clear();
     }
 
     /** Removes all of a producer's entries, passing each removed key to {@code removedKeys}. */
     void removeProducer(long producerId, Consumer<ProducerSequences.Key> removedKeys) {
+        countProducer(producerId, -1);
         Set<PartitionId> removed = byProducer.remove(producerId);
         if (removed == null) {
             return;
@@ -107,7 +130,9 @@ final class SequenceMap {
         }
         for (ProducerSequences.Key key : removed) {
             byKey.remove(key);
+            countProducer(key.producerId(), -1);
             remove(byProducer, key.producerId(), key.partition());
+            countProducer(key.producerId(), 1);
             removedKeys.accept(key);
         }
     }

@@ -114,6 +114,10 @@ public final class Transactions implements StatePart {
         return heapBytesByOwner.of(owner);
     }
 
+    public Map<String, Long> heapBytesByOwner() {
+        return heapBytesByOwner.asMap();
+    }
+
     public Optional<TransactionRow> findLargest() {
         return largestFirst.stream().findFirst().flatMap(size -> find(size.id));
     }

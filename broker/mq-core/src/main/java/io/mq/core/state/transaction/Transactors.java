@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The last sequence number and outcome of each transactor, with which a shard recognizes a repeated or fenced
@@ -46,6 +47,9 @@ public final class Transactors implements StatePart {
     private final TableChanges<Long, TransactorState> changes = new TableChanges<>();
     private final Totals<Long> countByOwnerHash = new Totals<>();
 
+    /** For reports only. It is not saved, so it lacks the owners that have been idle since the node started. */
+    private final Map<Long, String> ownerNames = new ConcurrentHashMap<>();
+
     public Transactors() {}
 
     public Optional<TransactorState> find(long transactor) {
@@ -65,6 +69,16 @@ public final class Transactors implements StatePart {
 
     public long countOf(String owner) {
         return countByOwnerHash.of(hashOf(owner));
+    }
+
+    /** Returns the number of transactors of each owner. An owner whose name is not known appears as its hash. */
+    public Stream<Map.Entry<String, Long>> countsByOwner() {
+        return countByOwnerHash.asMap().entrySet().stream()
+                .map(each -> Map.entry(nameOf(each.getKey()), each.getValue()));
+    }
+
+    private String nameOf(long ownerHash) {
+        return ownerHash == hashOf("") ? "" : ownerNames.getOrDefault(ownerHash, "#" + Long.toHexString(ownerHash));
     }
 
     /** Part of the stored format. */
@@ -114,6 +128,9 @@ public final class Transactors implements StatePart {
         TransactorState last =
                 new TransactorState(sequence, status, now, known == null ? hashOf(owner) : known.ownerHash());
         index(transactor, last);
+        if (known == null) {
+            ownerNames.put(last.ownerHash(), owner);
+        }
         changes.put(transactor, last);
     }
 
@@ -131,6 +148,7 @@ public final class Transactors implements StatePart {
                 changes.remove(transactor);
             }
         }
+        ownerNames.keySet().retainAll(countByOwnerHash.asMap().keySet());
         return before - byId.size();
     }
 
@@ -148,6 +166,7 @@ public final class Transactors implements StatePart {
     public void clear() {
         byId.clear();
         countByOwnerHash.clear();
+        ownerNames.clear();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.metadata.FullShare;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
@@ -147,8 +148,7 @@ class KafkaGroupsTest {
         groups = fixture.broker().groups().kafka();
         MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
 
-        long taken = metadata.limit() - before - 20_000;
-        metadata.charge(taken);
+        long taken = FullShare.leave(metadata, 20_000);
         assertThat(Failures.hasReason(set(epoch, 0, false), Reason.LIMIT_REACHED))
                 .isTrue();
         metadata.release(taken);

@@ -1,10 +1,12 @@
 package io.mq.core.broker.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
+import io.mq.batch.TemporaryProducers;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.ProducerOpenRequest;
@@ -35,16 +37,16 @@ class KafkaProducerExpiryTest {
                 .isDuplicate();
     }
 
-    private static boolean remembersOwnProducer(Broker broker) {
+    private static boolean remembersOwnProducer(Broker broker, long id) {
         return broker.batchPublisher()
-                .publish("t", OptionalInt.of(0), batch(2, 1), Optional.empty())
+                .publish("t", OptionalInt.of(0), batch(id, 1), Optional.empty())
                 .join()
                 .isDuplicate();
     }
 
     @ParameterizedTest
     @CsvSource({"1000, 1000, 50", "4, 1000, 0", "1000, 4, 0"})
-    void idleKafkaProducersExpireEarlyWhenALimitIsNear(
+    void idleKafkaAndTemporaryProducersExpireEarlyWhenALimitIsNear(
             String producersMax, String partitionsMax, int usedPercent, @TempDir Path directory) throws IOException {
         try (BrokerFixture fixture = new BrokerFixture(directory.resolve("data"))
                 .set("mq.retention.interval", "100ms")
@@ -53,8 +55,13 @@ class KafkaProducerExpiryTest {
             Broker broker = fixture.start();
             fixture.create("t", 1);
             broker.batchPublisher().start(ProducerOpenRequest.of("t", 2)).join();
+            long temporary = 3;
+            broker.batchPublisher()
+                    .start(new ProducerOpenRequest(
+                            "t", temporary, OptionalInt.of(TemporaryProducers.EPOCH_BASE), OptionalInt.empty()))
+                    .join();
             assertThat(remembersKafkaProducer(broker)).isFalse();
-            assertThat(remembersOwnProducer(broker)).isFalse();
+            assertThat(remembersOwnProducer(broker, 2)).isFalse();
             MemoryAccount metadata = broker.memory().account(Share.METADATA);
             metadata.charge(metadata.limit() * usedPercent / 100);
 
@@ -65,7 +72,8 @@ class KafkaProducerExpiryTest {
                 fixture.passTime(Duration.ofMinutes(16));
                 return !isRemembered;
             });
-            assertThat(remembersOwnProducer(broker)).isTrue();
+            assertThat(remembersOwnProducer(broker, 2)).isTrue();
+            assertThatThrownBy(() -> remembersOwnProducer(broker, temporary)).hasMessageContaining("has expired");
         }
     }
 }

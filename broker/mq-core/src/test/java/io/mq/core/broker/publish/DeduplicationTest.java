@@ -10,7 +10,6 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.transaction.TransactionReceipt;
 import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.config.DeliverySettings;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.DeduplicationId;
@@ -194,8 +193,7 @@ class DeduplicationTest {
 
     @Test
     void fullMemoryRefusesNewIdsAndKeepsTheOldOnes() throws IOException {
-        // Leave the other shares their minimum.
-        fixture.set(DeliverySettings.QUEUE_STATE_BYTES_MAX.key(), "600MiB").restart();
+        fixture.withSmallestShares().restart();
         fixture.create("other", 1);
         assertThatThrownBy(() -> IntStream.range(0, 100)
                         .forEach(round -> fixture.broker()

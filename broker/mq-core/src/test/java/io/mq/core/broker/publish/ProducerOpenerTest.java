@@ -41,19 +41,13 @@ class ProducerOpenerTest {
     private final ShardDataFixture other = ShardDataFixture.open(new SimulatedDisk(), new InMemoryCheckpointStore());
     private final SlowJournal otherJournal = new SlowJournal(other.data().journal());
     private final SlowJournal barriers = new SlowJournal(catalog.data().journal());
-    private final ProducerOpener opener = new ProducerOpener(
-            new Shards(
-                    List.of(
-                            new Shard(
-                                    0,
-                                    catalog.data(),
-                                    catalog.data().journal(),
-                                    Leadership.ALONE,
-                                    new Barriers(barriers)),
-                            new Shard(1, other.data(), otherJournal, Leadership.ALONE, new Barriers(otherJournal))),
-                    true),
-            10,
-            InstantSource.fixed(ShardDataFixture.NOW));
+    private final Shards shards = new Shards(
+            List.of(
+                    new Shard(0, catalog.data(), catalog.data().journal(), Leadership.ALONE, new Barriers(barriers)),
+                    new Shard(1, other.data(), otherJournal, Leadership.ALONE, new Barriers(otherJournal))),
+            true);
+    private final ProducerOpener opener =
+            new ProducerOpener(shards, new ProducerLimiter(shards, 10, 10), InstantSource.fixed(ShardDataFixture.NOW));
 
     @BeforeEach
     void putTopic() {

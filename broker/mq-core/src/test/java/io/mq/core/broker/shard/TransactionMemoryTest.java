@@ -5,6 +5,7 @@ import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
@@ -100,7 +101,7 @@ class TransactionMemoryTest {
     @Test
     void fullMetadataRefusesNewTransactorsButLetsAParticipantFence() {
         submit(prepare(header(1).forParticipants(0), 1));
-        metadata.charge(metadata.limit());
+        metadata.charge(2 * metadata.limit());
 
         assertThatThrownBy(() -> submit(prepare(header(2), 1))).hasMessageContaining("'metadata'");
         assertThatThrownBy(() -> submit(new AbortCommand(2, 1, "", 0))).hasMessageContaining("'metadata'");
@@ -131,9 +132,9 @@ class TransactionMemoryTest {
         small.measure();
 
         assertThatThrownBy(() -> small.admit(state, prepare(header(1), 1))).hasMessageContaining("transactors");
-        assertThat(small.admit(state, new AbortCommand(1, 1, "", 0))).isPositive();
+        assertThat(small.admit(state, new AbortCommand(1, 1, "", 0)).bytes()).isPositive();
         assertThat(small.needsRoomForTransactors()).isTrue();
-        assertThat(small.isNearlyFull()).isFalse();
+        assertThat(small.needsRoomForGroups()).isFalse();
     }
 
     private static TransactionHeader headerOf(String user, long transactor) {
@@ -143,7 +144,7 @@ class TransactionMemoryTest {
 
     @Test
     void participantRefusesATransactorThatItsCoordinatorWouldRefuse() {
-        metadata.charge(metadata.limit());
+        metadata.charge(2 * metadata.limit());
 
         assertThatThrownBy(() -> submit(prepare(header(1).forParticipants(0), 1)))
                 .hasMessageContaining("transactors");
@@ -154,19 +155,20 @@ class TransactionMemoryTest {
         MetadataMemory small = new MetadataMemory(List.of(state), new MemoryAccount(Share.METADATA, 24_000));
         List<Long> ids = LongStream.rangeClosed(2, 86).boxed().toList();
         ids.forEach(transactor -> submit(new AbortCommand(transactor, 1, "eve", 0)));
+        small.measure();
 
         assertThatThrownBy(() -> small.admit(state, prepare(headerOf("eve", 1), 1)))
                 .hasMessageContaining("per user");
         assertThatThrownBy(() -> small.admit(state, new AbortCommand(1, 1, "eve", 0)))
                 .hasMessageContaining("per user");
-        assertThat(small.admit(state, prepare(headerOf("eve", 2), 1)))
+        assertThat(small.admit(state, prepare(headerOf("eve", 2), 1)).bytes())
                 .as("a known transactor")
                 .isZero();
-        assertThat(small.admit(state, prepare(headerOf("ann", 1), 1))).isPositive();
+        assertThat(small.admit(state, prepare(headerOf("ann", 1), 1)).bytes()).isPositive();
         assertThat(small.needsRoomForTransactors()).isTrue();
 
         submit(new ExpireTransactorsCommand(ids, 1));
-        assertThat(small.admit(state, prepare(headerOf("eve", 1), 1))).isPositive();
+        assertThat(small.admit(state, prepare(headerOf("eve", 1), 1)).bytes()).isPositive();
     }
 
     @ParameterizedTest
@@ -206,7 +208,8 @@ class TransactionMemoryTest {
                 .hasMessageContaining("per user");
         assertThatThrownBy(() -> small.admit(state, new OpenConnectionCommand(4, "eve", false)))
                 .hasMessageContaining("per user");
-        assertThat(small.admit(state, new OpenConnectionCommand(4, "ann", false)))
+        assertThat(small.admit(state, new OpenConnectionCommand(4, "ann", false))
+                        .bytes())
                 .isPositive();
 
         submit(new ReleaseClaimCommand(1, Claim.State.HELD, Long.MAX_VALUE));

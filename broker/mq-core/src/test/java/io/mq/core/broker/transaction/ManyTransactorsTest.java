@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Records;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.metadata.FullShare;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
@@ -50,7 +51,7 @@ class ManyTransactorsTest {
             pass(fixture, Duration.ofMinutes(30));
             commit(broker, 11);
             MemoryAccount metadata = broker.memory().account(Share.METADATA);
-            metadata.charge(metadata.limit() / 8 * 7 - metadata.used() + 400);
+            FullShare.leave(metadata, -400);
             assertThatThrownBy(() -> commit(broker, 12)).hasMessageContaining("'metadata'");
 
             pass(fixture, Duration.ofMinutes(31));

@@ -1,6 +1,7 @@
 package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.encryption.BatchEncryptor;
+import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.publish.Appender;
@@ -95,7 +96,9 @@ final class SimulatedShards implements AutoCloseable {
                     memory,
                     new Deduplicator(
                             all,
-                            new MemoryAccount(Share.METADATA, 1 << 20),
+                            new MetadataMemory(
+                                    all.all().stream().map(Shard::state).toList(),
+                                    new MemoryAccount(Share.METADATA, 1 << 20)),
                             new MemoryAccount(Share.JOURNAL, 1 << 20),
                             CLOCK),
                     new BatchEncryptor(new Keyring(List.of(), random)),

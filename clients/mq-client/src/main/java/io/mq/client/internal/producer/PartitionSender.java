@@ -228,7 +228,8 @@ public final class PartitionSender {
      * resent.
      */
     void resume(int serverNext) {
-        boolean stored = true;
+        // After an expiry the server expects 0, which lies ahead of the upper half of the sequence numbers.
+        boolean stored = serverNext - nextSequence <= 0;
         for (PendingBatch batch : resend) {
             int end = batch.baseSequence + batch.count();
             stored = stored && batch.numbered && batch.uncertain && end - serverNext <= 0;

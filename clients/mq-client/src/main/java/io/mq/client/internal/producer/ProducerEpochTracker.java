@@ -1,8 +1,10 @@
 package io.mq.client.internal.producer;
 
+import io.mq.batch.TemporaryProducers;
 import io.mq.client.MqException;
 import io.mq.client.internal.support.Reasons;
 import io.mq.proto.PublishStreamInit;
+import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
@@ -32,9 +34,10 @@ final class ProducerEpochTracker {
         this.latest = latest;
     }
 
-    /** Creates a tracker for a randomly generated producer id. Such an id is unused, so its epoch is 0. */
-    static ProducerEpochTracker forRandomId() {
-        return new ProducerEpochTracker(OptionalInt.of(0));
+    /** Creates a tracker for a randomly generated producer id. Such an id is unused, so it can start at any epoch. */
+    static ProducerEpochTracker forRandomId(Duration deliveryTimeout) {
+        boolean isTemporary = deliveryTimeout.compareTo(TemporaryProducers.RETRY_TIME_MAX) <= 0;
+        return new ProducerEpochTracker(OptionalInt.of(isTemporary ? TemporaryProducers.EPOCH_BASE : 0));
     }
 
     /**

@@ -85,7 +85,7 @@ final class PublishPipeline implements PublishSession.Owner {
         this.builders = builders;
         ProducerEpochTracker epochs = config.producerId().isPresent()
                 ? ProducerEpochTracker.forExplicitId()
-                : ProducerEpochTracker.forRandomId();
+                : ProducerEpochTracker.forRandomId(config.deliveryTimeout());
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = reports;
         this.deduplicated = new DeduplicatedSends(config, connection, builders, reports, this::proceed);
@@ -130,6 +130,8 @@ final class PublishPipeline implements PublishSession.Owner {
         batchBytesMax = ready.getBatchBytesMax();
         growTo(ready.getPartitions());
         owner.opened(ready);
+        // After a long pause of this process, the server may have forgotten that it has stored these batches.
+        failTimedOut();
         int[] next = new int[senders.length];
         for (PartitionSequence sequence : ready.getNextSequencesList()) {
             next[sequence.getPartition()] = sequence.getNextSequence();
@@ -255,6 +257,8 @@ final class PublishPipeline implements PublishSession.Owner {
             // The batch may have been stored, so it must keep its sequence number. Open a new stream to find out: the
             // server then reports which sequence number it expects next.
             session.restart("the server does not know whether a frame will be stored");
+        } else if (why.reason().equals(Reasons.PRODUCER_NOT_FOUND)) {
+            session.restart("the server has expired this producer while it was idle");
         } else if (why.isRetryable() || why.reason().equals(Reasons.SEQUENCE_GAP)) {
             sender.failedRetryably(batch, why);
         } else if (why.reason().equals(Reasons.INVALID_BATCH) && batch.count() > 1 && !batch.knownStored) {
@@ -300,8 +304,8 @@ final class PublishPipeline implements PublishSession.Owner {
 
     // ---- timeouts, flush and shutdown
 
-    /** Fails the messages that were not acknowledged within the delivery timeout. */
-    private void expire() {
+    /** Fails the messages that were not acknowledged within the delivery timeout, and returns whether any may be stored. */
+    private boolean failTimedOut() {
         long before = System.nanoTime() - config.deliveryTimeout().toNanos();
         boolean uncertain = false;
         for (PartitionSender sender : senders) {
@@ -318,7 +322,11 @@ final class PublishPipeline implements PublishSession.Owner {
                 readyQueue.enqueue(sender);
             }
         }
-        if (uncertain && session.isStreaming()) {
+        return uncertain;
+    }
+
+    private void expire() {
+        if (failTimedOut() && session.isStreaming()) {
             session.restart("timed out waiting for the result of a frame");
         } else {
             readyQueue.all().forEach(this::proceed);

@@ -15,6 +15,8 @@ public final class Reasons {
     /** A newer stream with the same producer id was opened. */
     public static final String PRODUCER_FENCED = "PRODUCER_FENCED";
 
+    public static final String PRODUCER_NOT_FOUND = "PRODUCER_NOT_FOUND";
+
     /** A newer stream with the same consumer id was opened. */
     public static final String MEMBER_FENCED = "MEMBER_FENCED";
 

@@ -1,9 +1,11 @@
-package io.mq.core.broker.shard;
+package io.mq.core.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.ProducerOpenRequest;
@@ -19,21 +21,26 @@ import io.mq.core.file.GatedDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the memory limit for metadata. This limit can be reached even if the numbers of topics, partitions and groups
@@ -54,7 +61,7 @@ class MetadataMemoryTest {
     @BeforeEach
     void start() {
         disk = new GatedDisk(new NioDisk(), path -> path.toString().endsWith(".journal"));
-        fixture = new BrokerFixture(temporary.resolve("data"), disk);
+        fixture = new BrokerFixture(temporary.resolve("data"), disk).withSmallestShares();
         broker = fixture.start();
         fixture.create("t", PARTITIONS);
     }
@@ -72,16 +79,14 @@ class MetadataMemoryTest {
      */
     private void measureMetadata() {
         MemoryAccount account = broker.memory().account(Share.METADATA);
-        account.charge(account.limit());
+        account.charge(2 * account.limit());
         assertRefused(Share.METADATA, () -> fixture.create("refused", 1));
-        account.release(account.limit());
+        account.release(2 * account.limit());
     }
 
-    private MemoryAccount fillUntilFree(Share share, long freeBytes) {
+    private void fillUntilFree(long freeBytes) {
         measureMetadata();
-        MemoryAccount account = broker.memory().account(share);
-        account.charge(account.limit() - account.used() - freeBytes);
-        return account;
+        FullShare.leave(broker.memory().account(Share.METADATA), freeBytes);
     }
 
     private static void assertRefused(Share share, ThrowingCallable call) {
@@ -99,7 +104,7 @@ class MetadataMemoryTest {
     void fullBudgetRejectsNewOffsetsButAllowsUpdates() {
         fixture.publish("t", 0, "m");
         commit("g", 0, 0, COMMIT_METADATA);
-        fillUntilFree(Share.METADATA, 1000);
+        fillUntilFree(3000);
 
         assertRefused(Share.METADATA, () -> commit("g", 1, 0, COMMIT_METADATA));
         commit("g", 0, 1, COMMIT_METADATA);
@@ -110,7 +115,7 @@ class MetadataMemoryTest {
 
     @Test
     void concurrentTopicCreationsCannotExceedBudget() {
-        fillUntilFree(Share.METADATA, 20_000);
+        fillUntilFree(20_000);
         disk.shut();
 
         List<CompletableFuture<?>> creations = IntStream.range(0, 5)
@@ -139,7 +144,7 @@ class MetadataMemoryTest {
     void memoryForNewPartitionsIncludesGroupOffsets() {
         IntStream.range(0, 20).forEach(group -> commit("g" + group, 0, 0, ""));
         fixture.create("unread", 1);
-        fillUntilFree(Share.METADATA, 5000);
+        fillUntilFree(5000);
 
         assertRefused(
                 Share.METADATA,
@@ -150,15 +155,79 @@ class MetadataMemoryTest {
     }
 
     @Test
-    void nearlyFullBudgetRejectsProducersButAcceptsTopics() {
-        fillUntilFree(Share.METADATA, 20_000);
-
+    void abandonedGroupsLockOutOnlyNewGroupsOfTheirTopic() {
+        fixture.create("other", 1);
+        shrinkShare();
         assertRefused(
-                Share.METADATA,
-                () -> broker.batchPublisher()
-                        .start(new ProducerOpenRequest("t", 7, OptionalInt.empty(), OptionalInt.empty()))
-                        .join());
-        fixture.create("another", 1);
+                Share.METADATA, () -> IntStream.range(0, 1000).forEach(i -> commit("g" + i, 0, 0, COMMIT_METADATA)));
+
+        commit("g0", 1, 0, COMMIT_METADATA);
+        assertBystandersAreServed();
+        awaitProblem("'metadata/groups' refuses", "topic 't'", "mq group prune");
+
+        broker.groups().names().forEach(group -> broker.groups().delete(group).join());
+        await().untilAsserted(
+                        () -> assertThat(broker.status().health().problems()).isEmpty());
+    }
+
+    @Test
+    void finishedProducersLockOutOnlyNewProducersOfTheirTopic() {
+        fixture.create("other", 1);
+        shrinkShare();
+
+        Throwable failure = catchThrowable(() -> LongStream.range(100, 1000).forEach(id -> publishFromKafka("t", id)));
+
+        assertThat(Failures.cause(failure)).isInstanceOfSatisfying(BrokerException.class, refusal -> {
+            assertThat(refusal).hasMessageContaining("idempotent producers of topic 't'");
+            assertThat(refusal.retryAfter()).isPresent();
+        });
+        assertBystandersAreServed();
+        awaitProblem("'metadata/producers' refuses", "topic 't'", "reuse producers");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mq.limits.producers-max", "mq.limits.producer-partitions-max"})
+    void producersOfOneTopicCannotReachACountLimitAlone(String setting) throws IOException {
+        broker = fixture.set(setting, "64").restart();
+        fixture.create("other", 1);
+        fixture.create("busy", 1);
+
+        assertThat(catchThrowable(() -> LongStream.range(100, 200).forEach(id -> publishFromKafka("busy", id))))
+                .hasMessageContaining(setting);
+
+        assertBystandersAreServed();
+        awaitProblem(setting, "topic 'busy'");
+    }
+
+    /** Leaves 1 MiB, which is quick to fill. */
+    private void shrinkShare() {
+        MemoryAccount account = broker.memory().account(Share.METADATA);
+        account.charge(account.limit() - (1 << 20));
+    }
+
+    private void publishFromKafka(String name, long producerId) {
+        Topic topic = broker.topics().find(name).orElseThrow();
+        List<CompletableFuture<?>> publishes = new ArrayList<>();
+        for (int partition = 0; partition < topic.partitions(); partition++) {
+            RecordBatch batch = RecordBatch.of(List.of(Records.record("x")));
+            batch.stampProducer(producerId, 0, 0);
+            publishes.add(broker.batchPublisher().publishFromKafka(topic, partition, batch));
+        }
+        publishes.forEach(CompletableFuture::join);
+    }
+
+    private void assertBystandersAreServed() {
+        publishFromKafka("other", 1);
+        broker.batchPublisher().start(ProducerOpenRequest.of("other", 2)).join();
+        broker.groups().commit("bystander", "other", 0, 1, "").join();
+        fixture.create("another", PARTITIONS);
+    }
+
+    private void awaitProblem(String... words) {
+        await().untilAsserted(() -> assertThat(broker.status().health().problems())
+                .singleElement()
+                .asString()
+                .contains(words));
     }
 
     @Test
@@ -168,7 +237,7 @@ class MetadataMemoryTest {
         member.cancel();
         commit("kept", 0, 0, "");
 
-        fillUntilFree(Share.METADATA, 0);
+        fillUntilFree(0);
 
         await().untilAsserted(() -> assertThat(broker.groups().names()).containsExactly("kept"));
     }
@@ -189,7 +258,7 @@ class MetadataMemoryTest {
     @Test
     void subscriptionIsChargedForEachPartitionUntilItEnds() {
         MemoryAccount connections = broker.memory().account(Share.CONNECTIONS);
-        fillUntilFree(Share.CONNECTIONS, connections.limit() / 4 + 7000);
+        connections.charge(connections.limit() / 4 * 3 - connections.used() - 7000);
         long before = connections.used();
 
         Subscription first = broker.consumers().subscribe(request(""), new RecordingSubscriber(0));
