@@ -186,6 +186,31 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/accept-gaps:
+    post:
+      operationId: acceptGaps
+      tags: [topics]
+      summary: "Let readers pass the lost offsets of a compacted topic; older values of the lost keys may reappear"
+      parameters:
+        - $ref: '#/components/parameters/topic'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/AcceptGaps' }
+      responses:
+        '200':
+          description: "The gaps that were not accepted before"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/AcceptedGaps' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/shred:
     post:
       operationId: shredTopic
@@ -1097,6 +1122,28 @@ paths:
               schema: { $ref: '#/components/schemas/PurgeResult' }
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/idle-groups/prune:
+    post:
+      operationId: pruneGroups
+      tags: [groups]
+      summary: "List or delete the idle groups that the caller may delete"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/PruneGroups' }
+      responses:
+        '200':
+          description: "The groups that were deleted or kept"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/PrunedGroups' }
+        '400': { $ref: '#/components/responses/Invalid' }
         '409': { $ref: '#/components/responses/Conflict' }
         '429': { $ref: '#/components/responses/Busy' }
         '503': { $ref: '#/components/responses/Unavailable' }

@@ -89,6 +89,7 @@ import io.mq.proto.PauseConsumerGroupRequest;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
 import io.mq.proto.PrepareTransactionRequest;
+import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.PublishBatchRequest;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishStreamInit;
@@ -200,6 +201,10 @@ class AccessTest {
                                 .setDryRun(true)
                                 .build(),
                         ListConsumerGroupsRequest.getDefaultInstance(),
+                        PruneConsumerGroupsRequest.newBuilder()
+                                .setIdle(com.google.protobuf.Duration.getDefaultInstance())
+                                .setDryRun(true)
+                                .build(),
                         DescribeConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("g")
                                 .build(),

@@ -11,6 +11,7 @@ import io.mq.web.resource.ClusterResource;
 import io.mq.web.resource.DeadLettersResource;
 import io.mq.web.resource.FetchResource;
 import io.mq.web.resource.GroupsResource;
+import io.mq.web.resource.IdleGroupsResource;
 import io.mq.web.resource.NodeResource;
 import io.mq.web.resource.OverviewResource;
 import io.mq.web.resource.PublishResource;
@@ -47,6 +48,7 @@ public class ApiApplication extends Application {
                 OverviewResource.class,
                 DeadLettersResource.class,
                 GroupsResource.class,
+                IdleGroupsResource.class,
                 QueueResource.class,
                 NodeResource.class,
                 ClusterResource.class,

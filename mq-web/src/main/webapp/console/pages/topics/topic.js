@@ -5,7 +5,7 @@ import { useRights } from '../../api/rights.js';
 import { link } from '../../frame/router.js';
 import { Charts } from '../../ui/chart.js';
 import { Opener } from '../../ui/dialog.js';
-import { bytes, compact, count } from '../../ui/format.js';
+import { bytes, compact, count, plural, span } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card, Facts, Heading, Loaded, Notice, Tabs } from '../../ui/parts.js';
 import { PurgeTopic } from '../../ui/purge.js';
@@ -29,6 +29,12 @@ const TABS = [
 /** The count comes from the offsets, of which compaction removes some. */
 const messageCount = ({ config }, offsets) =>
   (config.cleanupPolicy?.startsWith('compact') && offsets > 0 ? `at most ${count(offsets)}` : count(offsets));
+
+function absenceText([{ group, idleSeconds, messages }, ...others]) {
+  const rest = others.length > 0 ? ` Also absent: ${others.map(other => other.group).join(', ')}.` : '';
+  return `Group '${group}' has had no consumer for ${span(idleSeconds)}, `
+    + `and keeps ${plural(messages, 'message')} from being deleted.${rest}`;
+}
 
 export function Topic({ name, tabName, query }) {
   const polled = usePolled(path`topics/${name}`);
@@ -55,6 +61,7 @@ export function Topic({ name, tabName, query }) {
         'Out/s': compact(topic.deliveredPerSecond),
         'Scheduled': count(topic.scheduled),
       }} />
+      ${topic.absentGroups && html`<${Notice} text=${absenceText(topic.absentGroups)} />`}
       ${denied && html`<${Notice} text="The page that you opened needs '${denied.needs}' on this topic." />`}
       <${Tabs} tabs=${tabs} base=${link`topics/${name}`} current=${tab.name} />
       <${tab.view} key=${purges} topic=${topic} may=${may} query=${query} />`}

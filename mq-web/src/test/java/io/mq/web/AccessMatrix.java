@@ -59,6 +59,8 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/groups/{group}/purge", "{'dryRun': true}"),
             Map.entry("POST /api/v1/topics/{topic}/purge", "{'dryRun': true}"),
             Map.entry("POST /api/v1/topics/{topic}/trim", "{'beforeOffset': 0}"),
+            Map.entry("POST /api/v1/topics/{topic}/accept-gaps", "{}"),
+            Map.entry("POST /api/v1/idle-groups/prune", "{'idle': '7d'}"),
             Map.entry("PUT /api/v1/groups/{group}", "{}"),
             Map.entry("PATCH /api/v1/groups/{group}", "{}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/receive", "{}"),

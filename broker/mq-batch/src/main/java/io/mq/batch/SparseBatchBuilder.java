@@ -75,6 +75,15 @@ public final class SparseBatchBuilder {
         return part.build(toExclusive, compression);
     }
 
+    /** Returns a stamped batch without records, which covers as much of a range as one batch can. */
+    public static RecordBatch empty(long fromInclusive, long toExclusive, long appendTimeMillis) {
+        int span = (int) Math.min(toExclusive - fromInclusive, SPAN_MAX);
+        RecordBatch batch = RecordBatch.withHeader(new byte[RecordBatch.HEADER_BYTES], span, Compression.NONE, 0, true);
+        batch.stampAppendTime(appendTimeMillis);
+        batch.stamp(fromInclusive);
+        return batch;
+    }
+
     private static int sizeOf(long gap, ByteBuffer record) {
         return (gap == 0 ? 0 : 1 + Varint.sizeOf((int) gap)) + BatchBuilder.sizeOf(record);
     }

@@ -47,6 +47,7 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
@@ -359,6 +360,7 @@ final class LargestCommands {
                 new CommitOffsetCommand(deleted, PARTITION, 2, "", NOW),
                 new DeleteGroupCommand(deleted),
                 new DeleteFencedGroupCommand(deleted, 0),
+                new AcceptGapCommand(new PartitionId(Integer.MAX_VALUE, 0), Long.MAX_VALUE),
                 new TrackIdleGroupsCommand(0, Long.MAX_VALUE, List.of(group), List.of(deleted)),
                 new AssignTopicsCommand(group, List.of(deleted + Names.DEAD_LETTER_SUFFIX), true),
                 new DeleteGroupRecordCommand(deleted, NOW));

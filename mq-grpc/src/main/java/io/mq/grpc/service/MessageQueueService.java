@@ -22,6 +22,7 @@ import io.mq.grpc.forward.ClientAddress;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.GroupMessages;
+import io.mq.grpc.wire.IdleGroupMessages;
 import io.mq.grpc.wire.PurgeMessages;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.SeekMessages;
@@ -56,6 +57,8 @@ import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PeekResponse;
+import io.mq.proto.PruneConsumerGroupsRequest;
+import io.mq.proto.PruneConsumerGroupsResponse;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.PublishResponse;
 import io.mq.proto.PurgeConsumerGroupRequest;
@@ -226,11 +229,15 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> caller) {
         Session session = auth.currentSession();
-        responses.compute(
-                caller,
-                () -> DescribeTopicResponse.newBuilder()
-                        .setTopic(TopicMessages.toProto(session.describeTopic(request.getName())))
-                        .build());
+        responses.compute(caller, () -> {
+            var description = session.describeTopic(request.getName());
+            return DescribeTopicResponse.newBuilder()
+                    .setTopic(TopicMessages.toProto(description))
+                    .addAllAbsentGroups(session.absentGroups(description.topic()).stream()
+                            .map(IdleGroupMessages::toProto)
+                            .toList())
+                    .build();
+        });
     }
 
     @Override
@@ -325,6 +332,17 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                 caller,
                 () -> session.deleteGroup(request.getConsumerGroup()),
                 to(DeleteConsumerGroupResponse.getDefaultInstance()));
+    }
+
+    @Override
+    public void pruneConsumerGroups(
+            PruneConsumerGroupsRequest request, StreamObserver<PruneConsumerGroupsResponse> caller) {
+        Session session = auth.currentSession();
+        responses.send(
+                caller,
+                () -> session.pruneGroups(
+                        request.getPrefix(), IdleGroupMessages.idle(request), request.getForce(), request.getDryRun()),
+                IdleGroupMessages::toProto);
     }
 
     private static <T> Function<Object, T> to(T response) {

@@ -1,5 +1,6 @@
 package io.mq.web.representation;
 
+import io.mq.core.broker.group.AbsentGroup;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.config.DurationText;
 import io.mq.core.message.CleanupPolicy;
@@ -9,6 +10,7 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Traffic;
+import io.mq.core.state.log.LogGap;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -313,12 +315,19 @@ public final class TopicJson {
             Double deliveredPerSecond,
 
             @Schema(description = "Only in the response to a change that adds partitions")
-            String warning) {
+            String warning,
+
+            @Schema(description = "Only when a topic is described: up to 20 idle groups for which it keeps messages")
+            List<IdleGroupJson.HoldingGroup> absentGroups) {
         public static TopicDetails of(TopicDescription description) {
-            return of(description, Optional.empty(), Optional.empty());
+            return of(description, Optional.empty(), Optional.empty(), List.of());
         }
 
-        public static TopicDetails of(TopicDescription description, Optional<Traffic> rate, Optional<String> warning) {
+        public static TopicDetails of(
+                TopicDescription description,
+                Optional<Traffic> rate,
+                Optional<String> warning,
+                List<AbsentGroup> absent) {
             Map<String, String> sources = new LinkedHashMap<>();
             description.configSources().forEach((name, source) -> sources.put(name, source.toString()));
             return new TopicDetails(
@@ -338,7 +347,35 @@ public final class TopicJson {
                     description.scheduled(),
                     rate.map(Traffic::published).map(OverviewJson::rounded).orElse(null),
                     rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null),
-                    warning.orElse(null));
+                    warning.orElse(null),
+                    absent.isEmpty()
+                            ? null
+                            : absent.stream()
+                                    .map(IdleGroupJson.HoldingGroup::of)
+                                    .toList());
         }
     }
+
+    @Schema(description = "A request to let readers pass lost offsets", additionalProperties = Schema.False.class)
+    public record AcceptGaps(
+            @Schema(description = "Report the result without changing anything")
+            Boolean dryRun) {}
+
+    @Schema(description = "The gaps that the request has accepted, or would accept", requiredProperties = "gaps")
+    public record AcceptedGaps(List<LostOffsets> gaps) {
+
+        public static AcceptedGaps of(List<LogGap> gaps) {
+            return new AcceptedGaps(gaps.stream()
+                    .map(gap -> new LostOffsets(gap.partition().partition(), gap.start(), gap.end()))
+                    .toList());
+        }
+    }
+
+    @Schema(requiredProperties = {"partition", "startOffset", "endOffset"})
+    public record LostOffsets(
+            int partition,
+            long startOffset,
+
+            @Schema(description = "The first offset after the gap")
+            long endOffset) {}
 }

@@ -11,6 +11,8 @@ import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.PurgeJson;
 import io.mq.web.representation.PurgeJson.PurgeResult;
 import io.mq.web.representation.ShreddedTopic;
+import io.mq.web.representation.TopicJson.AcceptGaps;
+import io.mq.web.representation.TopicJson.AcceptedGaps;
 import io.mq.web.representation.TopicJson.AlterTopic;
 import io.mq.web.representation.TopicJson.CreateTopic;
 import io.mq.web.representation.TopicJson.TopicDetails;
@@ -115,7 +117,10 @@ public class TopicsResource {
             return responder.of(
                     session.watch().sample(),
                     sample -> TopicDetails.of(
-                            description, Optional.of(sample.rateOf(description.topic())), Optional.empty()));
+                            description,
+                            Optional.of(sample.rateOf(description.topic())),
+                            Optional.empty(),
+                            session.absentGroups(description.topic())));
         });
     }
 
@@ -127,7 +132,7 @@ public class TopicsResource {
         Optional<String> warning = session.partitionsWarning(topic, partitions);
         return responder.of(
                 session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
-                altered -> TopicDetails.of(session.describeTopic(altered), Optional.empty(), warning));
+                altered -> TopicDetails.of(session.describeTopic(altered), Optional.empty(), warning, List.of()));
     }
 
     @DELETE
@@ -155,6 +160,13 @@ public class TopicsResource {
         return responder.of(
                 session.purges().topic(topic, PurgeJson.partition(trim.partition()), trim.position(), options),
                 PurgeResult::of);
+    }
+
+    @POST
+    @Path("{topic}/accept-gaps")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<AcceptedGaps> acceptGaps(@PathParam("topic") String topic, AcceptGaps accept) {
+        return responder.of(session.acceptGaps(topic, Boolean.TRUE.equals(accept.dryRun())), AcceptedGaps::of);
     }
 
     @POST

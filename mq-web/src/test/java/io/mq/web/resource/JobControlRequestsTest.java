@@ -109,4 +109,27 @@ class JobControlRequestsTest extends RequestsThroughFollower {
         assertThat(all("offset", post("receive", "{'priorityOrder': true, 'wait': '30s'}")))
                 .containsExactly("3000");
     }
+
+    @Test
+    void pruningNeedsAnIdleTimeAndKeepsToItsPrefix() {
+        String commit = "{'topic': '%s', 'offset': 0}".formatted(name);
+        call(200, "PUT " + group + "/offsets", commit);
+        call(200, "PUT /groups/prune/offsets", commit);
+        call(400, "POST /idle-groups/prune", "{}");
+        call(400, "POST /idle-groups/prune", "{'idle': '0s', 'prefix': 'p*'}");
+        assertThat(call(200, "POST /idle-groups/prune", "{'idle': '7d'}")).isEqualTo("{'groups':[]}");
+
+        assertThat(call(200, "POST /idle-groups/prune", "{'idle': '0s', 'prefix': 'pruning'}"))
+                .contains(name)
+                .doesNotContain("keptBecause");
+        call(404, "GET " + group, "");
+        get("/groups/prune");
+    }
+
+    @Test
+    void onlyACompactedTopicAcceptsGaps() {
+        assertThat(call(400, "POST " + topic + "/accept-gaps", "{}")).contains("mq topic trim");
+        call(200, "PATCH " + topic, "{'config': {'cleanupPolicy': 'compact'}}");
+        assertThat(call(200, "POST " + topic + "/accept-gaps", "{}")).isEqualTo("{'gaps':[]}");
+    }
 }

@@ -262,6 +262,8 @@ class OpenApiIT {
         call(200, "GET", "/metrics");
         call(200, "GET", "/metrics/topic/t");
         call(200, "POST", "/api/v1/groups/q/purge", JSON, "{\"dryRun\":true}");
+        call(400, "POST", t + "/accept-gaps", JSON, "{}");
+        call(200, "POST", "/api/v1/idle-groups/prune", JSON, "{\"idle\":\"0s\",\"dryRun\":true}");
         call(200, "POST", t + "/trim", JSON, "{\"partition\":0,\"beforeOffset\":1}");
         call(200, "POST", t + "/purge", JSON, "{}");
         call(201, "POST", t + "/messages/batch?encoding=utf8", "application/x-ndjson", "{\"payload\":\"Hi\"}\n");

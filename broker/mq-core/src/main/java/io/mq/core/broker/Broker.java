@@ -2,6 +2,7 @@ package io.mq.core.broker;
 
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.Clients;
+import io.mq.core.broker.compaction.CompactedGaps;
 import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
@@ -213,6 +214,10 @@ public final class Broker implements Closeable {
 
     public Compaction compaction() {
         return services.compaction();
+    }
+
+    public CompactedGaps gaps() {
+        return new CompactedGaps(shards);
     }
 
     public Shredder shredder() {

@@ -3,6 +3,7 @@ package io.mq.core.broker;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.client.Clients;
+import io.mq.core.broker.compaction.CompactedGaps;
 import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
@@ -235,6 +236,7 @@ final class BrokerAssembly {
         status.addProblemSource(
                 () -> transactions.monitor().unfinished().problem().stream().toList());
         status.addProblemSource(consuming.idle()::problems);
+        status.addProblemSource(new CompactedGaps(shards)::problems);
         return status;
     }
 

@@ -62,7 +62,7 @@ public final class LimitSettings {
             "10000",
             1,
             1_000_000,
-            "Maximum number of consumer groups. Groups that have no members and have never committed are evicted to admit new groups.");
+            "Maximum number of consumer groups. Groups that have no members and have never committed are evicted to admit new groups, unless they hold messages back.");
 
     public static final Setting<Integer> GROUP_MEMBERS_MAX = GROUP.integer(
             "mq.limits.group-members-max", "1000", 1, 100_000, "Maximum number of members per group and topic.");

@@ -51,7 +51,7 @@ public final class CorruptFileException extends IOException {
     /** Creates the exception for a read of an offset that a recovery or restore has declared lost. */
     public static CorruptFileException ofKnownGap(Path log, long offset, long gapEnd) {
         return new CorruptFileException(
-                "%s: offset %d was lost before a recovery; continue at offset %d, for example with 'mq group seek'"
+                "%s: offset %d was lost before a recovery; continue at offset %d, for example with 'mq group seek'; if the topic is compacted, 'mq topic accept-gaps' lets all readers pass"
                         .formatted(log, offset, gapEnd),
                 log);
     }

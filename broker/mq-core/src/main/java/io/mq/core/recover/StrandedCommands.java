@@ -26,6 +26,7 @@ import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
@@ -117,6 +118,7 @@ final class StrandedCommands {
             DeleteSettledCommand.class,
             AllowCompactionCommand.class,
             AdvanceHorizonCommand.class,
+            AcceptGapCommand.class,
             AssignPartitionCommand.class,
             WriteMembershipCommand.class,
             AssignTopicsCommand.class,

@@ -31,6 +31,7 @@ public enum ApiOperation {
     PURGE_TOPIC(
             rpc(CATALOG, "PurgeTopic", BY_SESSION),
             rest(CATALOG, "POST topics/{topic}/purge", "POST topics/{topic}/trim")),
+    ACCEPT_GAPS(rest(CATALOG, "POST topics/{topic}/accept-gaps")),
     SHRED_TOPIC(adminRpc("ShredTopic", BY_SESSION), rest(CATALOG, "POST topics/{topic}/shred")),
 
     // Publishing and reading
@@ -62,6 +63,7 @@ public enum ApiOperation {
     PAUSE_GROUP(rpc(GROUP, "PauseConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/pause")),
     RESUME_GROUP(rpc(GROUP, "ResumeConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/resume")),
     DELETE_GROUP(rpc(GROUP, "DeleteConsumerGroup", BY_SESSION), rest(GROUP, "DELETE groups/{group}")),
+    PRUNE_GROUPS(rpc(CATALOG, "PruneConsumerGroups", BY_SESSION), rest(CATALOG, "POST idle-groups/prune")),
     PURGE_GROUP(rpc(CATALOG, "PurgeConsumerGroup", BY_SESSION), rest(GROUP, "POST groups/{group}/purge")),
     FETCH_OFFSETS(rpc(GROUP, "FetchOffsets", BY_SESSION), rest(GROUP, "GET groups/{group}/offsets")),
     COMMIT_OFFSET(rpc(GROUP, "CommitOffset", BY_SESSION), rest(GROUP, "PUT groups/{group}/offsets")),

@@ -10,8 +10,11 @@ import io.mq.core.broker.client.ClientCall;
 import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.fetch.Fetched;
 import io.mq.core.broker.fetch.FetchedBatches;
+import io.mq.core.broker.group.AbsentGroup;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.group.IdleGroup;
+import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.group.StuckReaders;
 import io.mq.core.broker.group.TopicSeekResult;
@@ -43,6 +46,7 @@ import io.mq.core.objectstore.History;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Account;
+import io.mq.core.state.log.LogGap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +69,9 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class Session {
+
+    /** Keeps the description of a topic small, which producers request too. */
+    private static final int ABSENT_GROUPS_MAX = 20;
 
     private final Sessions sessions;
     private final Broker broker;
@@ -323,6 +330,28 @@ public final class Session {
     /** Describes a topic without checking permissions. Pass only a topic that an authorized operation has returned. */
     public TopicDescription describeTopic(Topic topic) {
         return broker.topics().describe(topic);
+    }
+
+    /** Returns the visible idle groups for which a topic keeps messages, with the largest backlog first. */
+    public List<AbsentGroup> absentGroups(Topic topic) {
+        authorizer.requireVisible(Kind.TOPIC, topic.name());
+        return broker.idleGroups().absentFrom(topic).stream()
+                .filter(absent -> authorizer.sees(Kind.GROUP, absent.group()))
+                .limit(ABSENT_GROUPS_MAX)
+                .toList();
+    }
+
+    /** Lets readers pass lost offsets. That gives messages up as a trim does, so it needs the same permission. */
+    public CompletableFuture<List<LogGap>> acceptGaps(String topic, boolean isDryRun) {
+        authorizer.require(Operation.DELETE, Kind.TOPIC, topic, "accept gaps");
+        Supplier<CompletableFuture<List<LogGap>>> accept = () -> broker.gaps().accept(topic, isDryRun);
+        return isDryRun
+                ? accept.get()
+                : trail.change(
+                        authorizer.caller().name(),
+                        "accept-gaps",
+                        Resource.topic(topic).toString(),
+                        accept);
     }
 
     public TopicCounters topicCounters(Topic topic) {
@@ -639,6 +668,30 @@ public final class Session {
 
     public CompletableFuture<Boolean> deleteGroup(String group) {
         return deleteGroup(group, () -> broker.groups().delete(group));
+    }
+
+    /** Prunes the idle groups that have a prefix, and that the caller could also delete one by one. */
+    public CompletableFuture<List<IdleGroup>> pruneGroups(
+            String prefix, Duration idle, boolean isForced, boolean isDryRun) {
+        if (!authorizer.operations(Kind.GROUP, Optional.empty()).contains(Operation.DELETE)) {
+            throw authorizer.refused(Operation.DELETE, Resource.group("*"), "delete any group");
+        }
+        if (!prefix.isEmpty()) {
+            Names.requireValid("prefix", prefix, Names.CHARS_MAX);
+        }
+        PruneRequest request = new PruneRequest(List.of(), idle, isForced, isDryRun);
+        Supplier<CompletableFuture<List<IdleGroup>>> prune = () -> broker.idleGroups()
+                .select(
+                        group -> group.startsWith(prefix) && authorizer.allows(Operation.DELETE, Kind.GROUP, group),
+                        topic -> authorizer.sees(Kind.TOPIC, topic))
+                .thenCompose(groups -> broker.idleGroups().prune(request.withGroups(groups)));
+        return isDryRun
+                ? prune.get()
+                : trail.change(
+                        authorizer.caller().name(),
+                        "prune",
+                        Resource.group(prefix + "*").toString(),
+                        prune);
     }
 
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {

@@ -108,7 +108,7 @@ public final class ShardState implements StateMachine {
         delayIndexes = new DelayIndexes(catalog, logs);
         deduplicationIds = new DeduplicationIds(catalog::find);
         kafkaGroups = new KafkaGroupState(level, logs, offsets, backlogs);
-        compactions = new Compactions(catalog, logs);
+        compactions = new Compactions(catalog, logs, level);
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);

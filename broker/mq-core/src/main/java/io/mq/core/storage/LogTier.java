@@ -43,6 +43,9 @@ public final class LogTier {
     /** The end offsets of the ranges that no replica has, by start offset. Unchanged once the log is shared. */
     private final NavigableMap<Long, Long> gaps = new TreeMap<>();
 
+    /** The start offsets of the gaps that readers may pass. */
+    private final Set<Long> acceptedGaps = ConcurrentHashMap.newKeySet();
+
     /** The segments whose local copies are no longer wanted. The next checkpoint after their deletion drops them. */
     private final Set<TieredSegment> evicted = ConcurrentHashMap.newKeySet();
 
@@ -89,6 +92,26 @@ public final class LogTier {
     /** Records a range of offsets that a recovery or restore has declared lost. Call this while opening the log. */
     public void addGap(long start, long end) {
         gaps.put(start, end);
+    }
+
+    /** Lets readers pass the gap that starts at an offset. Returns its end, or empty if there is no such gap. */
+    public Optional<Long> acceptGap(long start) {
+        if (gaps.containsKey(start)) {
+            acceptedGaps.add(start);
+        }
+        return Optional.ofNullable(gaps.get(start));
+    }
+
+    /** Returns the start and end offsets of the retained gaps at which readers fail. */
+    public List<Map.Entry<Long, Long>> unacceptedGaps() {
+        return gaps.entrySet().stream()
+                .filter(gap -> gap.getValue() > log.start() && !acceptedGaps.contains(gap.getKey()))
+                .toList();
+    }
+
+    /** Returns the end of the gap that contains an offset, if that gap is accepted. The offset must be in a gap. */
+    Optional<Long> findAcceptedEnd(long offset) {
+        return Optional.of(startOfGap(offset)).filter(acceptedGaps::contains).map(gaps::get);
     }
 
     /** Returns the end of the gap that contains an offset, or else the offset itself. */

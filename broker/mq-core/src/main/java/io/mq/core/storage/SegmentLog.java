@@ -1,6 +1,7 @@
 package io.mq.core.storage;
 
 import io.mq.batch.RecordBatch;
+import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
@@ -427,7 +428,7 @@ public final class SegmentLog {
                 continue;
             }
             if (tier.skipGap(offset) > offset) {
-                throw CorruptFileException.ofKnownGap(directory, offset, tier.skipGap(offset));
+                return readGap(offset);
             }
             wasRead = true;
             IOException failure = null;
@@ -462,6 +463,15 @@ public final class SegmentLog {
                 return cold.read(tiered.get(), cursor, bytesMax, buffers);
             }
         }
+    }
+
+    /** An accepted gap reads like a batch from which compaction has removed all records. */
+    private LogSlice readGap(long offset) throws CorruptFileException {
+        long gapEnd = tier.findAcceptedEnd(offset)
+                .orElseThrow(() -> CorruptFileException.ofKnownGap(directory, offset, tier.skipGap(offset)));
+        long timeMillis = times().findAppendTime(tier.skipGap(offset)).orElse(maxTimeMillis());
+        RecordBatch hole = SparseBatchBuilder.empty(offset, Math.min(gapEnd, end), timeMillis);
+        return new LogSlice(-1, 0, List.of(hole), hole.bytes());
     }
 
     public static CorruptFileException notFound(LogSegment segment, long offset) {

@@ -7,10 +7,12 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Due;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;
@@ -147,6 +149,13 @@ class SearchTest {
         LogGap.replaceAll(numbers, List.of(new LogGap(new PartitionId(1, 0), 1, 2)));
         fixture.replace(image.with(FeatureLevel.NUMBERS, numbers));
         broker = fixture.start();
+        assertThat(allPages("", 9, Window.ALL, Direction.NEWEST)).containsExactly("m2", "m0");
+        assertThat(allPages("", 9, Window.ALL, Direction.OLDEST)).containsExactly("m0", "m2");
+
+        broker.topics()
+                .alter("t", 0, TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT))
+                .join();
+        assertThat(broker.gaps().accept("t", false).join()).hasSize(1);
         assertThat(allPages("", 9, Window.ALL, Direction.NEWEST)).containsExactly("m2", "m0");
         assertThat(allPages("", 9, Window.ALL, Direction.OLDEST)).containsExactly("m0", "m2");
     }

@@ -27,6 +27,7 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
@@ -195,6 +196,7 @@ public final class CommandSamples {
                         TIME);
             case TRACK_IDLE_GROUPS -> new TrackIdleGroupsCommand(1, 2, List.of("g"), List.of("h"));
             case ASSIGN_KAFKA_TOPICS -> new AssignTopicsCommand("g", List.of("t"), true);
+            case ACCEPT_GAP -> new AcceptGapCommand(new PartitionId(1, 2), 3);
             case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
             case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));
             case DELETE_GROUP_RECORD -> new DeleteGroupRecordCommand("g", TIME);

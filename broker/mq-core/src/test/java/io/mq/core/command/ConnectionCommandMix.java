@@ -6,6 +6,7 @@ import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.command.group.DeleteFencedGroupCommand;
 import io.mq.core.command.group.TrackIdleGroupsCommand;
 import io.mq.core.command.kafka.AssignTopicsCommand;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.message.Claim;
@@ -13,7 +14,7 @@ import io.mq.core.message.PartitionId;
 import java.util.List;
 import java.util.Random;
 
-/** Generates one command of each type for connection records, idle groups and {@code delete_settled}, with few ids. */
+/** Generates one command of each type for connection records, idle groups, gaps and {@code delete_settled}. */
 public final class ConnectionCommandMix {
 
     private ConnectionCommandMix() {}
@@ -32,6 +33,7 @@ public final class ConnectionCommandMix {
                 new DeleteFencedGroupCommand(claim.name(), random.nextInt(3)),
                 new TrackIdleGroupsCommand(connection - 1, 1, List.of(claim.name()), List.of("g" + claim.id() % 3)),
                 new AssignTopicsCommand(claim.name(), List.of("t" + connection), claim.id() > 3),
+                new AcceptGapCommand(partition, claim.id()),
                 new DeleteSettledCommand(partition, claim.id(), List.of(new Skip(claim.name(), 0))),
                 new DeleteSettledCommand(partition, random.nextInt(60)));
     }

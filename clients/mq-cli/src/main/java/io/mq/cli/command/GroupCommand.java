@@ -317,6 +317,57 @@ public record GroupCommand(CliInvocation call) {
         call.done(Json.of("deleted", name), "Deleted group '" + name + "'.");
     }
 
+    @Command(name = "prune", description = "Delete idle groups and their committed offsets.")
+    void prune(
+            @Option(
+                            names = "--idle",
+                            required = true,
+                            paramLabel = "DURATION",
+                            description =
+                                    "For how long a group must have had no member, receive or commit, such as 7d.")
+                    String idle,
+            @Option(
+                            names = "--prefix",
+                            paramLabel = "TEXT",
+                            description = "Use only groups whose names start with this.")
+                    String prefix,
+            @Option(
+                            names = "--include-protected",
+                            description =
+                                    "Also delete groups that have settings or unsettled messages, or hold messages back.")
+                    boolean isForced,
+            @Option(names = "--dry-run", description = "List the groups without deleting them.") boolean isDryRun) {
+        Route route = Route.of("idle-groups", "prune");
+        Json request = Json.of("idle", idle).with("prefix", prefix).with("force", isForced);
+        Json preview = call.rest().send("POST", route, request.with("dryRun", true));
+        if (isDryRun || countPruned(preview) == 0) {
+            showPruned(preview, isDryRun ? "Would delete" : "Deleted");
+            return;
+        }
+        call.confirm("Delete " + Units.count(countPruned(preview), "idle group"));
+        showPruned(call.rest().send("POST", route, request.with("dryRun", false)), "Deleted");
+    }
+
+    private static long countPruned(Json result) {
+        return result.objects("groups").stream()
+                .filter(group -> !group.has("keptBecause"))
+                .count();
+    }
+
+    private void showPruned(Json result, String verb) {
+        long kept = result.objects("groups").size() - countPruned(result);
+        call.show(result, report -> {
+            report.table(result.objects("groups"), "group", "idleSeconds", "keptBecause");
+            call.shell().out().flush();
+            call.shell()
+                    .printStatus("%s %s%s."
+                            .formatted(
+                                    verb,
+                                    Units.count(countPruned(result), "group"),
+                                    kept == 0 ? "" : ", but not " + Units.count(kept, "protected group")));
+        });
+    }
+
     @Command(
             name = "seek",
             aliases = {"reset", "reset-offsets"},

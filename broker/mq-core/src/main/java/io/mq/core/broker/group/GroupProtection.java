@@ -46,7 +46,7 @@ public enum GroupProtection {
         if (groupsInTransactions(shards).anyMatch(group::equals)) {
             return Optional.of(TRANSACTION);
         }
-        if (state.topicsOf(group).stream().anyMatch(topic -> keepsMessagesFor(topic, settings))) {
+        if (state.topicsOf(group).stream().anyMatch(topic -> keepsMessagesFor(topic, settings.isQueue()))) {
             return Optional.of(HOLDS_MESSAGES);
         }
         if (backlogs(state, group).anyMatch(backlog -> hasMessages(state, backlog))) {
@@ -57,10 +57,9 @@ public enum GroupProtection {
                 : Optional.of(SETTINGS);
     }
 
-    static boolean keepsMessagesFor(Topic topic, GroupSettings settings) {
+    static boolean keepsMessagesFor(Topic topic, boolean isQueue) {
         return topic.config().get(TopicSetting.DELETE_SETTLED).orElse(false)
-                || (settings.isQueue()
-                        && topic.config().get(TopicSetting.KEEP_UNSETTLED).orElse(false));
+                || (isQueue && topic.config().get(TopicSetting.KEEP_UNSETTLED).orElse(false));
     }
 
     static Stream<String> groupsInTransactions(Shards shards) {

@@ -196,12 +196,17 @@ public final class IdleGroups {
         }
     }
 
-    /** Returns the sorted names of the stored groups whose topics all pass a test. */
-    public List<String> candidates(String prefix, Predicate<String> isTopicAllowed) {
-        return state.groups().stream()
-                .filter(group -> group.startsWith(prefix)
-                        && state.topicsOf(group).stream().map(Topic::name).allMatch(isTopicAllowed))
-                .toList();
+    /** Returns the sorted names of the stored groups that pass a test, as do all of their topics. */
+    public CompletableFuture<List<String>> select(Predicate<String> isGroupAllowed, Predicate<String> isTopicAllowed) {
+        return shards.caughtUp()
+                .thenApplyAsync(
+                        upToDate -> state.groups().stream()
+                                .filter(isGroupAllowed)
+                                .filter(group -> state.topicsOf(group).stream()
+                                        .map(Topic::name)
+                                        .allMatch(isTopicAllowed))
+                                .toList(),
+                        executor);
     }
 
     /** Prunes groups at their coordinators, and returns them by name. After a failure, some may have been deleted. */
@@ -255,6 +260,9 @@ public final class IdleGroups {
 
     /** Returns the idle groups for which the topic keeps messages, with the largest backlog first. */
     public List<AbsentGroup> absentFrom(Topic topic) {
+        if (!GroupProtection.keepsMessagesFor(topic, true)) {
+            return List.of();
+        }
         return idleGroups()
                 .flatMap(group -> findAbsent(group, topic).stream())
                 .sorted(Comparator.comparingLong(AbsentGroup::messages)
@@ -264,7 +272,7 @@ public final class IdleGroups {
     }
 
     private Optional<AbsentGroup> findAbsent(String group, Topic topic) {
-        if (!GroupProtection.keepsMessagesFor(topic, state.settings(group))
+        if (!GroupProtection.keepsMessagesFor(topic, state.settings(group).isQueue())
                 || shards.all().stream()
                         .noneMatch(shard -> shard.state().offsets().readers().reads(group, topic.id()))) {
             return Optional.empty();

@@ -28,6 +28,7 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.legacy.LegacyTopicCommands;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
@@ -130,6 +131,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
             case TRACK_IDLE_GROUPS -> packed(TrackIdleGroupsCommand.class, TrackIdleGroupsCommand::unpack);
             case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
+            case ACCEPT_GAP -> packed(AcceptGapCommand.class, AcceptGapCommand::unpack);
             case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
             case ALLOW_COMPACTION -> packed(AllowCompactionCommand.class, AllowCompactionCommand::unpack);
             case ADVANCE_HORIZON -> packed(AdvanceHorizonCommand.class, AdvanceHorizonCommand::unpack);

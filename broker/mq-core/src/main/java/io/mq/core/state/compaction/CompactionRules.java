@@ -3,6 +3,7 @@ package io.mq.core.state.compaction;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
@@ -57,6 +58,7 @@ public record CompactionRules(
                 .before(
                         AlterTopicCommand.class,
                         alter -> requireAlterable(catalog.require(alter.topicId()), alter.change(), groups))
+                .before(AcceptGapCommand.class, accept -> requireUnused(accept.partition()))
                 .before(ConfigureGroupCommand.class, this::requireConfigurable)
                 .before(CommitOffsetCommand.class, commit -> requireMayStart(commit.group(), commit.partition()))
                 .before(

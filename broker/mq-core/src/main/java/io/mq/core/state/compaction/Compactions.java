@@ -2,13 +2,16 @@ package io.mq.core.state.compaction;
 
 import static io.mq.core.state.table.ColumnType.LONG;
 
+import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
@@ -42,12 +45,14 @@ public final class Compactions implements StatePart {
 
     private final Catalog catalog;
     private final Logs logs;
+    private final FeatureLevel numbers;
     private final Map<PartitionId, CompactionState> byPartition = new ConcurrentHashMap<>();
     private final TableChanges<PartitionId, CompactionState> changes = new TableChanges<>();
 
-    public Compactions(Catalog catalog, Logs logs) {
+    public Compactions(Catalog catalog, Logs logs, FeatureLevel numbers) {
         this.catalog = catalog;
         this.logs = logs;
+        this.numbers = numbers;
     }
 
     /** Returns empty if no replica can have removed a record of the partition by compaction. */
@@ -61,7 +66,9 @@ public final class Compactions implements StatePart {
 
     @Override
     public void addHandlers(CommandHandlers handlers) {
-        handlers.on(AllowCompactionCommand.class, this::allow).on(AdvanceHorizonCommand.class, this::advanceHorizon);
+        handlers.on(AllowCompactionCommand.class, this::allow)
+                .on(AdvanceHorizonCommand.class, this::advanceHorizon)
+                .on(AcceptGapCommand.class, this::acceptGap);
     }
 
     private long allow(AllowCompactionCommand command) throws IOException {
@@ -87,6 +94,28 @@ public final class Compactions implements StatePart {
                 find(command.partition()).map(state -> state.afterReport(command.cleanPoint(), command.now(), config));
         advanced.ifPresent(state -> put(command.partition(), state));
         return advanced.orElse(CompactionState.NONE).horizon();
+    }
+
+    /** Returns whether the partition's readers expect offsets without a record. */
+    public boolean isOrWasCompacted(PartitionId partition) {
+        return byPartition.containsKey(partition)
+                || catalog.find(partition.topicId())
+                        .filter(topic -> topic.config().isCompacted())
+                        .isPresent();
+    }
+
+    private boolean acceptGap(AcceptGapCommand command) {
+        PartitionId partition = command.partition();
+        Optional<LogGap> gap = logs.find(partition)
+                .filter(log -> isOrWasCompacted(partition))
+                .flatMap(log -> log.tier().acceptGap(command.start()))
+                .map(end -> new LogGap(partition, command.start(), end));
+        gap.ifPresent(accepted -> {
+            numbers.putNumber(accepted.acceptanceRow(), accepted.end());
+            // The row keeps queue groups away, which need a record at every offset.
+            put(partition, find(partition).orElse(CompactionState.NONE));
+        });
+        return gap.isPresent();
     }
 
     private void put(PartitionId partition, CompactionState state) {

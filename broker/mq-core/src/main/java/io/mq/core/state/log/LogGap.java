@@ -11,11 +11,12 @@ import java.util.Map;
  * storage may skip them. Any other missing offsets count as corruption, and another replica may still have them.
  *
  * <p>A gap is the row {@code gap/<topic id>/<partition>/<start>} of {@link FeatureLevel#NUMBERS}, with the exclusive
- * end as its value. No command changes these rows.
+ * end as its value. No command changes these rows. An accepted gap has a second row, which starts with {@code hole/}.
  */
 public record LogGap(PartitionId partition, long start, long end) {
 
     private static final String PREFIX = "gap/";
+    private static final String ACCEPTED_PREFIX = "hole/";
 
     public static List<LogGap> allOf(StateImage image) {
         return image.rows(FeatureLevel.NUMBERS).entrySet().stream()
@@ -34,7 +35,19 @@ public record LogGap(PartitionId partition, long start, long end) {
     public static void replaceAll(Map<String, Long> numbers, List<LogGap> gaps) {
         numbers.keySet().removeIf(name -> name.startsWith(PREFIX));
         for (LogGap gap : gaps) {
-            numbers.put(PREFIX + gap.partition.topicId() + "/" + gap.partition.partition() + "/" + gap.start, gap.end);
+            numbers.put(gap.rowName(PREFIX), gap.end);
         }
+        // A gap that has grown must be accepted again.
+        numbers.entrySet()
+                .removeIf(row -> row.getKey().startsWith(ACCEPTED_PREFIX)
+                        && !gaps.contains(parse(row.getKey(), row.getValue())));
+    }
+
+    public String acceptanceRow() {
+        return rowName(ACCEPTED_PREFIX);
+    }
+
+    private String rowName(String prefix) {
+        return prefix + partition.topicId() + "/" + partition.partition() + "/" + start;
     }
 }

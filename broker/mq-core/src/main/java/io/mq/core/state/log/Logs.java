@@ -21,6 +21,7 @@ import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
@@ -440,7 +441,12 @@ public final class Logs implements StatePart {
         for (Topic topic : Catalog.topicsOf(image)) {
             open(topic, 0, image.rows(LOGS), (partition, tier) -> {
                 tiered.getOrDefault(partition, List.of()).forEach(tier::add);
-                gaps.getOrDefault(partition, List.of()).forEach(gap -> tier.addGap(gap.start(), gap.end()));
+                for (LogGap gap : gaps.getOrDefault(partition, List.of())) {
+                    tier.addGap(gap.start(), gap.end());
+                    if (image.rows(FeatureLevel.NUMBERS).containsKey(gap.acceptanceRow())) {
+                        tier.acceptGap(gap.start());
+                    }
+                }
             });
             for (PartitionId side : topic.logs()
                     .filter(log -> log.isSide() && image.rows(LOGS).containsKey(log))

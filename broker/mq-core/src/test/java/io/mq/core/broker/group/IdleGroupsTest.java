@@ -80,7 +80,7 @@ class IdleGroupsTest {
     }
 
     private List<IdleGroup> prune(Duration time, boolean isForced, boolean isDryRun) {
-        return idle().prune(new PruneRequest(idle().candidates("", topic -> true), time, isForced, isDryRun))
+        return idle().prune(new PruneRequest(List.copyOf(groups().names()), time, isForced, isDryRun))
                 .join();
     }
 

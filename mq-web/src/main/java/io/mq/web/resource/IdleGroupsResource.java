@@ -1,0 +1,40 @@
+package io.mq.web.resource;
+
+import io.mq.core.session.Session;
+import io.mq.web.representation.IdleGroupJson.PruneGroups;
+import io.mq.web.representation.IdleGroupJson.PrunedGroups;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/** Lists and deletes idle groups. Under {@code groups}, any path could be the name of a group. */
+@Path("idle-groups")
+@RequestScoped
+@Produces(MediaType.APPLICATION_JSON)
+public class IdleGroupsResource {
+
+    @Inject
+    private Session session;
+
+    @Inject
+    private Responder responder;
+
+    @POST
+    @Path("prune")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<PrunedGroups> prune(PruneGroups prune) {
+        return responder.of(
+                session.pruneGroups(
+                        Objects.requireNonNullElse(prune.prefix(), ""),
+                        prune.idle(),
+                        Boolean.TRUE.equals(prune.force()),
+                        Boolean.TRUE.equals(prune.dryRun())),
+                PrunedGroups::of);
+    }
+}
