@@ -105,6 +105,10 @@ final class RecoveryReport {
                         : ", unless retention had already deleted them";
             } else if (range.start() >= state.end()) {
                 effect = "; new messages get these offsets";
+            } else if (!log.isSide() && topic.config().isCompacted()) {
+                todo(
+                        "Reading %s fails at offset %d. 'mq topic accept-gaps %s' lets readers pass, but older values of the lost keys may reappear."
+                                .formatted(name, range.start(), topic.name()));
             } else if (!log.isSide()) {
                 todo(
                         "Reading %s fails at offset %d. Move its log groups to offset %d with 'mq group seek' when they get there."
