@@ -19,12 +19,14 @@ import io.mq.system.adapter.AdapterContract;
 import io.mq.system.arquillian.MqServerContainer;
 import io.mq.system.arquillian.TestEar;
 import io.mq.testkit.process.Login;
+import io.mq.web.HalfClosingClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -278,6 +281,27 @@ class StockServersIT {
                 .anyMatch(line -> line.endsWith("url: " + CONTEXT_ROOT));
         assertThat(node.getFromServer("/openapi").statusCode()).isEqualTo(200);
         assertThat(node.get(administrator, "/metrics%3F.jsp").statusCode()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @FieldSource("NODES")
+    void clientThatHalfClosesIsServed(StockNode node) throws IOException {
+        assumeAvailable(node);
+        URI url = URI.create(node.server().url());
+        String credentials = administrator
+                .request(url)
+                .build()
+                .headers()
+                .firstValue("Authorization")
+                .orElseThrow();
+
+        new HalfClosingClient(
+                        SocketFactory.getDefault(),
+                        url.getPort(),
+                        CONTEXT_ROOT,
+                        "HTTP/1.1",
+                        "Authorization: " + credentials)
+                .check();
     }
 
     @ParameterizedTest
