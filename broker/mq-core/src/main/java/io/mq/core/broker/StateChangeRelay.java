@@ -72,6 +72,10 @@ final class StateChangeRelay implements StateListener {
         subscriptions.topicDeleted(topic);
         dispatchers.end(topic, BrokerException.topicDeleted(topic.name()));
         forget(topic);
+        if (isCatalog) {
+            // A delivery or a scrape that overlapped an earlier deletion has created that topic's counters again.
+            counters.retain(id -> state.topic(id).isPresent());
+        }
     }
 
     @Override

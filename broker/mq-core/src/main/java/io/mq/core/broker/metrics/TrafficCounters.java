@@ -5,6 +5,7 @@ import io.mq.core.overview.Traffic;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /** Holds this node's counters for each topic and for forwarded calls. Thread-safe. */
 public final class TrafficCounters {
@@ -23,6 +24,11 @@ public final class TrafficCounters {
 
     public void remove(Topic topic) {
         byTopic.remove(topic.id());
+    }
+
+    /** Keeps only the counters of the topics with matching ids. */
+    public void retain(IntPredicate topicIds) {
+        byTopic.keySet().removeIf(id -> !topicIds.test(id));
     }
 
     /** Returns the messages delivered per second over all topics, averaged over about ten seconds. */
