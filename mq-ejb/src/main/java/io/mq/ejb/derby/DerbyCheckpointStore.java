@@ -34,6 +34,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             .toList();
 
     private final Path directory;
+    private final TableRebuilder rebuilder = new TableRebuilder();
 
     /** Opened lazily; null until the first use. */
     private DerbyDatabase database;
@@ -152,6 +153,7 @@ public final class DerbyCheckpointStore implements CheckpointStore {
             savePosition(connection, delta.applied(), delta.nextTopicId());
             return null;
         });
+        rebuilder.afterSave(database, delta);
     }
 
     private void write(DerbyDatabase.Transaction<Void> changes) throws IOException {
