@@ -54,9 +54,19 @@ public final class BrokerServices implements AutoCloseable {
      */
     public static BrokerServices start(
             Configuration configuration, NodeTls tls, ExternalUsers users, Function<BrokerMetrics, Broker> opener) {
+        return start(configuration, tls, users, SessionPlatform.real(), opener);
+    }
+
+    /** Starts the services with other clocks for tokens, quotas and sign-ins. */
+    public static BrokerServices start(
+            Configuration configuration,
+            NodeTls tls,
+            ExternalUsers users,
+            SessionPlatform platform,
+            Function<BrokerMetrics, Broker> opener) {
         BrokerServices services = new BrokerServices(configuration);
         try {
-            services.open(tls, users, opener);
+            services.open(tls, users, platform, opener);
             return services;
         } catch (RuntimeException | Error e) {
             services.close();
@@ -64,7 +74,8 @@ public final class BrokerServices implements AutoCloseable {
         }
     }
 
-    private void open(NodeTls tls, ExternalUsers users, Function<BrokerMetrics, Broker> opener) {
+    private void open(
+            NodeTls tls, ExternalUsers users, SessionPlatform platform, Function<BrokerMetrics, Broker> opener) {
         SignInGuard.check(NioDisk.readOnly(), configuration);
         certificates = CertificateWatch.start(tls);
         broker = opener.apply(metrics);
@@ -72,8 +83,8 @@ public final class BrokerServices implements AutoCloseable {
         broker.status().addProblemSource(tls::problems);
         Exposure.warning(configuration).ifPresent(this::warn);
         metrics.addStatusOf(broker);
-        sessions = new Sessions(
-                broker, SessionConfig.from(configuration), tls.peers()::isNode, users, audit(), SessionPlatform.real());
+        sessions =
+                new Sessions(broker, SessionConfig.from(configuration), tls.peers()::isNode, users, audit(), platform);
         FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
         metrics.addSignInsOf(sessions);
         metrics.addCertificatesOf(tls);

@@ -12,6 +12,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.config.Settings;
+import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.tls.NodeTls;
@@ -24,12 +25,14 @@ import io.mq.testkit.process.ServerOptions;
 import io.mq.web.WebFixture;
 import java.io.Closeable;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 
 /**
@@ -66,9 +69,20 @@ public final class RestNode implements Closeable {
 
     /** Starts a node without waiting until it is ready, for which it may need other nodes. */
     public static RestNode launch(ServerOptions options, InstantSource clock) throws IOException {
+        return launch(options, clock, SessionPlatform.real());
+    }
+
+    /** Launches a node on which tokens and timeouts follow the given clocks too. */
+    public static RestNode launch(ServerOptions options, InstantSource clock, LongSupplier nanoClock)
+            throws IOException {
+        return launch(options, clock, new SessionPlatform(clock, nanoClock, new SecureRandom()));
+    }
+
+    private static RestNode launch(ServerOptions options, InstantSource clock, SessionPlatform system)
+            throws IOException {
         RestNode node = new RestNode();
         try {
-            node.open(options, clock);
+            node.open(options, clock, system);
             return node;
         } catch (IOException | RuntimeException e) {
             node.close();
@@ -80,14 +94,15 @@ public final class RestNode implements Closeable {
         return InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), time));
     }
 
-    private void open(ServerOptions options, InstantSource clock) throws IOException {
+    private void open(ServerOptions options, InstantSource clock, SessionPlatform system) throws IOException {
         Configuration configuration = configuration(options);
         BrokerServices services = BrokerServices.start(
                 configuration,
                 NodeTls.NONE,
                 ExternalUsers.NONE,
+                system,
                 metrics ->
-                        openBroker(configuration, BrokerPlatform.real(metrics).withClock(clock)));
+                        openBroker(configuration, withClocks(BrokerPlatform.real(metrics), clock, system.nanoClock())));
         parts.register(services::close);
         broker = services.broker();
         Sessions sessions = services.sessions();
@@ -110,6 +125,11 @@ public final class RestNode implements Closeable {
                 "127.0.0.1:" + grpc.addresses().get(0).getPort(),
                 "http://127.0.0.1:" + web.address().getPort(),
                 kafkaAddress);
+    }
+
+    private static BrokerPlatform withClocks(BrokerPlatform real, InstantSource clock, LongSupplier nanoClock) {
+        return new BrokerPlatform(
+                real.disk(), clock, nanoClock, real.random(), real.newNodeId(), real.listener(), real.leadership());
     }
 
     public void awaitReady(Duration limit) {
@@ -138,6 +158,10 @@ public final class RestNode implements Closeable {
         });
         all.put(NodeSettings.DATA_DIR.key(), options.dataDirectory().toString());
         return ProcessSource.readIsolated(all, Map.of());
+    }
+
+    public Broker broker() {
+        return broker;
     }
 
     public Addresses addresses() {
