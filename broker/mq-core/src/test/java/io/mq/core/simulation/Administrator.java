@@ -53,7 +53,11 @@ final class Administrator {
         int partitions = scenario.oneOf(1, 1, 2, scenario.shards);
         boolean isCompactable = scenario.uses(Feature.COMPACTION, 70);
         TopicRules rules = anyRules(isCompactable);
-        TopicConfig config = change(scenario.defaultRules, rules);
+        TopicConfig config = change(scenario.defaultRules, rules)
+                .withOptional(
+                        TopicSetting.DEDUPLICATION_WINDOW,
+                        Optional.of(scenario.deduplicationWindow)
+                                .filter(window -> scenario.has(Feature.DEDUPLICATION)));
         Topic created = world.insist(
                         "create " + name + " " + describe(rules),
                         broker -> broker.topics().create(name, partitions, config))
@@ -62,14 +66,18 @@ final class Administrator {
     }
 
     private TopicRules anyRules(boolean isCompactable) {
+        boolean keepUnsettled = scenario.uses(Feature.KEEP_UNSETTLED, 50);
+        long retentionMillis =
+                scenario.uses(Feature.RETENTION_BY_TIME, 40) ? scenario.oneOf(2_000L, 15_000L, 600_000L) : UNLIMITED;
         TopicRules rules = new TopicRules(
-                scenario.uses(Feature.RETENTION_BY_TIME, 40) ? scenario.oneOf(2_000L, 15_000L, 600_000L) : UNLIMITED,
+                // The setting matters only once retention reaches a message.
+                keepUnsettled && scenario.chance(60) ? 2_000 : retentionMillis,
                 scenario.uses(Feature.RETENTION_BY_SIZE, 60)
                         ? scenario.oneOf(1L, 3_000L, 12_000L)
                         : scenario.defaultRules.retentionBytes(),
                 scenario.uses(Feature.EXPIRY, 20) ? 10_000 : UNLIMITED,
                 scenario.uses(Feature.TIERING, 75) ? scenario.oneOf(0L, 3_000L, 100_000L) : UNLIMITED,
-                scenario.uses(Feature.KEEP_UNSETTLED, 50),
+                keepUnsettled,
                 scenario.uses(Feature.DELETE_SETTLED, 50),
                 Optional.empty());
         return isCompactable
@@ -183,9 +191,10 @@ final class Administrator {
     void createGroup(boolean isQueue) {
         ModelTopic topic = world.anyTopic();
         if (topic.groups().size() < GROUPS_PER_TOPIC_MAX && !(isQueue && topic.isCompactable())) {
-            int attempts = scenario.has(Feature.DEAD_LETTERS) ? scenario.oneOf(1, 2, 5) : 10_000;
-            var options =
-                    new ModelGroup.Options(isQueue, scenario.uses(Feature.FILTERS, 50), attempts, scenario.chance(40));
+            int attempts = scenario.has(Feature.DEAD_LETTERS) ? scenario.oneOf(1, 2, 4) : 10_000;
+            // Its attempts or its filter are a setting, which keeps the group from expiring.
+            boolean isFiltered = scenario.uses(Feature.FILTERS, 50) || (!isQueue && scenario.has(Feature.IDLE_GROUPS));
+            var options = new ModelGroup.Options(isQueue, isFiltered, attempts, scenario.chance(40));
             ModelGroup group = new ModelGroup("g" + world.nextId(), topic, options);
             configure(group);
             world.applyRules();

@@ -8,21 +8,30 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.offline.SnapshotRestore;
 import io.mq.core.offline.StoredSnapshots;
 import io.mq.core.recover.Recovery;
+import io.mq.core.simulation.model.ModelCompaction;
+import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.Violation;
+import io.mq.core.state.log.LogGap;
 import io.mq.core.storage.directory.ShardDirectory;
 import io.mq.core.storage.directory.StartBlocker;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The operator who restarts, restores and recovers the node, as the manual describes it. */
 final class Disasters {
+    private static final Pattern LOST_OFFSETS = Pattern.compile("(\\w+)/(\\d+): (\\d+) messages?, offsets? (\\d+)");
     private static final Pattern REUSED_OFFSETS =
             Pattern.compile("(\\w+)/(\\d+): [\\d,]+ messages?, offsets? (\\d+).*new messages get these offsets");
 
@@ -31,9 +40,10 @@ final class Disasters {
     private final Machine machine;
     private final Backups backups;
     private final Administrator administrator;
-    private final Runnable restartClients;
+    /** Gets the messages that were reported as lost. */
+    private final Consumer<Set<ModelMessage>> restartClients;
 
-    Disasters(World world, Backups backups, Administrator administrator, Runnable restartClients) {
+    Disasters(World world, Backups backups, Administrator administrator, Consumer<Set<ModelMessage>> restartClients) {
         this.world = world;
         this.scenario = world.scenario;
         this.machine = world.machine;
@@ -94,6 +104,14 @@ final class Disasters {
         }
     }
 
+    /** Follows the advice of the health check for damage without a sound copy. */
+    void recoverFrom(Runnable damage) {
+        world.endTransientFaults();
+        machine.stop();
+        damage.run();
+        recover(false);
+    }
+
     private void lose(Path directory) {
         world.log("FAULT: " + directory + " is deleted");
         machine.disk().list(directory).forEach(machine.disk()::lose);
@@ -119,6 +137,8 @@ final class Disasters {
         Violation.require(!(mustBeComplete && isStateLost), "recovery loses state that the journal has", report);
         world.isLossPrinted |=
                 Pattern.compile("Lost\n  (?!Nothing)").matcher(report).find();
+        world.hasLostState |= isStateLost;
+        Set<ModelMessage> reported = lostIn(report);
         REUSED_OFFSETS
                 .matcher(report)
                 .results()
@@ -130,7 +150,23 @@ final class Disasters {
                     .matcher(report)
                     .find()));
         }
-        resumeService("a recovered node does not start");
+        resumeService("a recovered node does not start", reported);
+    }
+
+    private Set<ModelMessage> lostIn(String report) {
+        Set<ModelMessage> lost = new HashSet<>();
+        String section = Arrays.stream(report.split("\n\n"))
+                .filter(each -> each.startsWith("Lost\n"))
+                .collect(Collectors.joining());
+        LOST_OFFSETS.matcher(section).results().forEach(range -> {
+            long start = Long.parseLong(range.group(4));
+            long end = start + Long.parseLong(range.group(3));
+            world.findTopic(range.group(1)).stream()
+                    .flatMap(topic -> topic.messagesOf(Integer.parseInt(range.group(2))))
+                    .filter(message -> message.isRetained() && message.offset() >= start && message.offset() < end)
+                    .forEach(lost::add);
+        });
+        return lost;
     }
 
     /** Replaces the disk, and restores the newest snapshot, with {@code --allow-loss} if it fails a deep verification. */
@@ -162,7 +198,7 @@ final class Disasters {
         long stamp = newest.get().time().toEpochMilli();
         world.topics.removeIf(topic -> topic.createdStamp() >= stamp);
         world.topics.forEach(topic -> topic.restored(stamp));
-        resumeService("a restored node does not start");
+        resumeService("a restored node does not start", Set.of());
     }
 
     private String runOffline(String rule, Machine.OfflineCommand command) {
@@ -174,18 +210,23 @@ final class Disasters {
     }
 
     /** Starts the node, and after a while brings its topics and groups in line with the model. */
-    private void resumeService(String rule) {
+    private void resumeService(String rule, Set<ModelMessage> lost) {
         machine.forgetJournal();
-        restartClients.run();
+
         Reply<?> started = machine.start();
         Violation.require(started.isOk(), rule, started);
         Map<String, Long> starts = logStarts();
         world.topics.forEach(ModelTopic::beginHold);
-        readHeldTopics();
+        List<ModelTopic> compactable = readHeldTopics().stream()
+                .filter(topic -> world.ask(broker ->
+                        broker.topics().describe(topic.name()).topic().config().isCompacted()))
+                .toList();
         world.sleep(2_500);
         if (world.ask(broker -> broker.retentionHold().warning()).isPresent()) {
             starts.entrySet().removeAll(logStarts().entrySet());
             Violation.require(starts.isEmpty(), "deleted during the retention hold", starts);
+        } else {
+            Violation.require(compactable.isEmpty(), "the retention hold ends too early", compactable);
         }
         world.checkDeletions();
 
@@ -216,9 +257,44 @@ final class Disasters {
         if (world.topics.isEmpty()) {
             administrator.createTopic();
         }
+        restartClients.accept(lost);
+        if (world.hasDamage && scenario.chance(70)) {
+            world.topics.forEach(this::acceptGaps);
+        }
         if (scenario.chance(70)) {
             resumeRetention();
         }
+    }
+
+    /** Health must report the gaps of a compacted topic until they are accepted. Readers must then pass them. */
+    private void acceptGaps(ModelTopic topic) {
+        if (topic.rules().compaction().isEmpty()) {
+            return;
+        }
+        Supplier<List<LogGap>> dryRun = () -> world.insist(
+                "list the gaps of " + topic, broker -> broker.gaps().accept(topic.name(), true));
+        // Health comes first, because retention may remove a gap at any time.
+        boolean isReported = reportsGap(topic);
+        List<LogGap> gaps = dryRun.get();
+        if (gaps.isEmpty()) {
+            return;
+        }
+        Violation.require(isReported, "a gap is not reported", gaps);
+        gaps.forEach(gap -> topic.gapAccepted(gap.partition().partition(), gap.start(), gap.end()));
+        world.insist("accept " + gaps, broker -> broker.gaps().accept(topic.name(), false));
+        Violation.require(dryRun.get().isEmpty() && !reportsGap(topic), "an accepted gap is still reported", gaps);
+        LogReaders readers = new LogReaders(world);
+        world.awaitNone(
+                "readers do not pass an accepted gap",
+                () -> readers.canReadAll(topic)
+                                || world.healthProblems().stream().anyMatch(problem -> problem.contains("damaged"))
+                        ? List.of()
+                        : gaps);
+        readers.readAll(topic);
+    }
+
+    private boolean reportsGap(ModelTopic topic) {
+        return world.healthProblems().stream().anyMatch(problem -> problem.contains("accept-gaps " + topic + "'"));
     }
 
     private Map<String, Long> logStarts() {
@@ -231,11 +307,13 @@ final class Disasters {
         return starts;
     }
 
-    /** Compaction leaves the start of a log where it is, so only a reader notices it. */
-    private void readHeldTopics() {
-        world.topics.stream()
+    /** Only a reader notices compaction during the hold. Returns the topics that have messages to compact. */
+    private List<ModelTopic> readHeldTopics() {
+        return world.topics.stream()
                 .filter(topic -> topic.isCompactable() && topic.isOnHold())
-                .forEach(new LogReaders(world)::readAll);
+                .filter(topic -> !ModelCompaction.removable(new LogReaders(world).readAll(topic))
+                        .isEmpty())
+                .toList();
     }
 
     void resumeRetention() {

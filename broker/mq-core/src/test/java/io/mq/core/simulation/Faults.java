@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -48,6 +49,12 @@ final class Faults {
     /** Returns in the middle of a pass, so that the next operations overlap with it. */
     void awaitCompaction() {
         machine.awaitRewrite(REWRITE_WAIT, () -> {});
+    }
+
+    void failCheckpoints() {
+        Duration length = Duration.ofSeconds(scenario.oneOf(1, 3, 6));
+        world.log("checkpoints fail for " + length);
+        machine.failCheckpointsFor(length);
     }
 
     void deposeLeader() {
@@ -129,7 +136,7 @@ final class Faults {
         SimulatedDisk disk = machine.disk();
         List<Path> segments = Census.segmentFiles(disk);
         scenario.anyOf(segments.stream().filter(isCandidate).toList())
-                .ifPresent(segment -> inflict(() -> {
+                .ifPresent(segment -> inflict(true, () -> {
                     Path index = Path.of(segment.toString().replace(".log", scenario.oneOf(".index", ".timeindex")));
                     Path file = scenario.chance(15) && disk.exists(index) ? index : segment;
                     boolean isActive = segments.stream()
@@ -145,7 +152,7 @@ final class Faults {
         if (scenario.chance(10)) {
             world.log("FAULT: the store is replaced by an empty one");
             world.hasDamagedSnapshotState = true;
-            inflict(objects::clear);
+            inflict(true, objects::clear);
             return;
         }
         String pattern = scenario.oneOf("H/tier/.*", "H/(tier|backup|images)/.*|manifests/H.*")
@@ -155,9 +162,37 @@ final class Faults {
                         .toList())
                 .ifPresent(key -> {
                     world.hasDamagedSnapshotState |= key.matches("manifests/.*|.*/images/.*");
-                    inflict(() -> objects.compute(
-                            key, (same, old) -> damage(key, old, true).orElse(null)));
+                    inflict(
+                            machine.store.wasRead(key) || !key.contains("/tier/"),
+                            () -> objects.compute(
+                                    key, (same, old) -> damage(key, old, true).orElse(null)));
                 });
+    }
+
+    /** Damages a new tiered object before mq has verified it, so that mq must keep the local copy. */
+    void damageUpload(ModelTopic topic, Publishers publishers) {
+        if (!topic.rules().isTiered()) {
+            return;
+        }
+        publishers.publishTo(topic, 4);
+        Set<String> old = Set.copyOf(machine.store.writtenKeys());
+        world.scheduler.await(
+                () -> machine.store.writtenKeys().size() > old.size(),
+                Duration.ofSeconds(1).toNanos());
+        NavigableMap<String, byte[]> objects = machine.store.objects();
+        objects.keySet().stream()
+                .filter(key -> key.contains("/tier/") && !old.contains(key))
+                .findFirst()
+                .ifPresent(key -> inflict(
+                        machine.store.wasRead(key),
+                        () -> objects.compute(
+                                key, (same, sound) -> damage(key, sound, true).orElse(null))));
+        if (scenario.has(Feature.FULL_STORE)) {
+            // A prompt repair would hide an eviction.
+            machine.store.leaveFree(0);
+            world.sleep(4_000);
+            machine.store.removeLimit();
+        }
     }
 
     /** Returns the damaged content, or empty to delete it. */
@@ -177,16 +212,16 @@ final class Faults {
         return Optional.of(flipped);
     }
 
-    private void inflict(Runnable fault) {
+    private void inflict(boolean mayBeVerified, Runnable fault) {
         world.applyRules();
         Census before = new Census(machine, backups.history());
         fault.run();
         Census after = new Census(machine, backups.history());
         world.hasDamage = true;
-        before.damagedIn(after).forEach(position -> account(position, before, after));
+        before.damagedIn(after).forEach(position -> account(position, before, after, mayBeVerified));
     }
 
-    private void account(Census.Position position, Census before, Census after) {
+    private void account(Census.Position position, Census before, Census after, boolean mayBeVerified) {
         ModelTopic.Copies left = after.copiesOf(position);
         int partition = Integer.parseInt(position.log().split("\\.")[0]);
         Optional<ModelTopic> topic = world.topics.stream()
@@ -197,7 +232,7 @@ final class Faults {
             var usable = topic.get().isCompactable()
                     ? new ModelTopic.Copies(before.hasSameFiles(after, position), false, false)
                     : left;
-            topic.get().damaged(partition, position.offset(), usable);
+            topic.get().damaged(partition, position.offset(), usable, mayBeVerified);
             return;
         }
         world.hasLoss |= !left.isLocal();

@@ -40,7 +40,10 @@ enum Feature {
     KAFKA(30),
     DEDUPLICATION(40),
     PRIORITIES(30),
-    GROUP_CONTROLS(25);
+    GROUP_CONTROLS(25),
+    FEW_KEYS(30),
+    CHECKPOINT_ERRORS(25),
+    IDLE_GROUPS(20);
 
     /** The percentage of seeds that have the feature. */
     final int percent;

@@ -73,7 +73,10 @@ final class KafkaCoordinator {
     }
 
     private void check(Object key, Reply<Optional<Long>> stored) {
-        if (stored.isOk() && possible.containsKey(key)) {
+        boolean mayBeExpired = scenario.has(Feature.IDLE_GROUPS)
+                && stored.isOk()
+                && stored.value().isEmpty();
+        if (stored.isOk() && possible.containsKey(key) && !mayBeExpired) {
             Violation.require(
                     possible.get(key).contains(stored.value().orElse(-1L)),
                     "a Kafka coordinator's write is lost",

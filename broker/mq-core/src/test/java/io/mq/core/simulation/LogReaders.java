@@ -174,6 +174,10 @@ record LogReaders(World world) {
         return read;
     }
 
+    boolean canReadAll(ModelTopic topic) {
+        return replay(topic.name()).isComplete;
+    }
+
     /** @param isComplete whether no request has failed */
     private record Replay(List<Received> received, List<Long> ends, boolean isComplete) {}
 
@@ -197,7 +201,14 @@ record LogReaders(World world) {
     }
 
     Set<ModelMessage> readDeadLetters(ModelTopic topic) {
-        return replay(topic.name() + ".dlq").received.stream()
+        List<Received> letters = replay(topic.name() + ".dlq").received;
+        // The headers have the group and the time of the failure.
+        Violation.require(
+                world.hasLostState
+                        || letters.stream().map(Received::record).distinct().count() == letters.size(),
+                "a dead letter is stored twice",
+                topic);
+        return letters.stream()
                 .map(each -> topic.identify(Publishers.payloadOf(each.record)))
                 .collect(Collectors.toSet());
     }

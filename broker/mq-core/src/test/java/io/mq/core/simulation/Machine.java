@@ -53,6 +53,12 @@ final class Machine {
 
     /** The number of disk operations before the power fails, or negative if it does not. */
     private int powerCutCountdown = -1;
+    /** Like {@link #powerCutCountdown}, but counts journaled commands. */
+    private int commandCountdown = -1;
+    /** Whether the power fails soon after the running broker has discarded a journal file. */
+    private boolean cutsAfterJournalRelease;
+    /** Saving a checkpoint fails until this time. */
+    private long checkpointOutageEndNanos;
 
     /** Runs at the next disk operation on a rewritten segment. Null if no such fault is planned. */
     private Runnable rewriteFault;
@@ -99,6 +105,12 @@ final class Machine {
         if (path.endsWith(".log")) {
             scheduler.trace().add("    disk: " + operation + " " + path);
         } else if (path.contains("/journal/")) {
+            if (cutsAfterJournalRelease
+                    && isRunning()
+                    && operation == SimulatedDisk.Operation.RENAME
+                    && path.endsWith(".spare")) {
+                cutPowerAfter(scenario.random.nextInt(4));
+            }
             journalStamp = clock.stamp();
         }
     }
@@ -110,6 +122,7 @@ final class Machine {
     }
 
     Reply<Broker> start() {
+        broker = null;
         process = new Scheduler.TaskGroup();
         BrokerConfig config = scenario.brokerConfig(store);
         BrokerPlatform platform = platform();
@@ -131,6 +144,7 @@ final class Machine {
 
     /** Shuts the broker down cleanly. */
     void stop() {
+        failCheckpointsFor(Duration.ZERO);
         Reply<?> stopped = run(() -> {
             broker.close();
             return CompletableFuture.completedFuture(null);
@@ -143,7 +157,8 @@ final class Machine {
     void cutPower() {
         SimulatedDisk.Survival survival = scenario.oneOf(SimulatedDisk.Survival.values());
         scheduler.trace().add("power cut; of the data without an fsync survives: " + survival);
-        powerCutCountdown = -1;
+        cutPowerAfter(-1);
+        failCheckpointsFor(Duration.ZERO);
         mount(disk.afterPowerCut(survival, scenario.random));
         process.kill();
     }
@@ -151,6 +166,28 @@ final class Machine {
     /** @param diskOperations negative to cancel a planned power cut */
     void cutPowerAfter(int diskOperations) {
         powerCutCountdown = diskOperations;
+        commandCountdown = -1;
+        cutsAfterJournalRelease = false;
+    }
+
+    /** Plans a power cut between the steps of a call, which on a Raft log need no disk operation. */
+    void cutPowerAfterCommands(int commands) {
+        commandCountdown = commands;
+    }
+
+    void cutPowerAfterJournalRelease() {
+        cutsAfterJournalRelease = true;
+    }
+
+    void beforeCommand() {
+        if (!scheduler.isKilled() && commandCountdown-- == 0) {
+            cutPower();
+            scheduler.requireAlive();
+        }
+    }
+
+    void failCheckpointsFor(Duration length) {
+        checkpointOutageEndNanos = scheduler.nanos() + length.toNanos();
     }
 
     /** Lets time pass, and injects a fault if the rewrite of a segment begins or continues meanwhile. */
@@ -243,7 +280,14 @@ final class Machine {
     }
 
     private CheckpointStore checkpointStore(Path directory) {
-        return new SimulatedCheckpointStore(disk, new SlowDisk(), directory);
+        return new SimulatedCheckpointStore(disk, new SlowDisk(), directory, () -> {
+            if (scenario.uses(Feature.CHECKPOINT_ERRORS, 50)) {
+                scheduler.sleep(Duration.ofMillis(scenario.random.nextInt(300)));
+            }
+            if (scheduler.nanos() < checkpointOutageEndNanos) {
+                throw new IOException("the database is not available");
+            }
+        });
     }
 
     /** Returns the names of the tiered objects in the shards' checkpoints. */
@@ -252,7 +296,7 @@ final class Machine {
         for (int shard = 0; shard < scenario.shards; shard++) {
             Path directory = new ShardDirectory(disk, Scenario.ROOT, shard).checkpoint();
             try {
-                new SimulatedCheckpointStore(disk, disk, directory)
+                new SimulatedCheckpointStore(disk, disk, directory, () -> {})
                         .load()
                         .rows(Logs.TIERED)
                         .values()

@@ -54,8 +54,11 @@ final class Producers {
         producers.forEach(Producer::repeat);
     }
 
-    /** Gives up the producers, which a restored node may not know. */
+    /** Replaces the producers after a restore or recovery, which must have fenced mq's own. */
     void restart() {
+        if (!isKafka) {
+            producers.forEach(producer -> producer.checkFenced(producer.epoch));
+        }
         producers.clear();
     }
 
@@ -93,16 +96,29 @@ final class Producers {
         }
 
         void work() {
-            for (int i = scenario.oneOf(1, 1, 2, 6); i > 0 && isRemembered(); i--) {
+            for (int i = scenario.oneOf(1, 1, 1, 2, 2, 1, 1, 18); i > 0 && isRemembered(); i--) {
                 sendNext();
             }
             repeat();
+            if (!isKafka && isRemembered() && scenario.chance(20)) {
+                if (tryOpen()) {
+                    checkFenced(epoch - 1);
+                } else {
+                    producers.remove(this);
+                }
+            }
+        }
+
+        void checkFenced(int oldEpoch) {
+            Reply<?> reply = call(new Batch(publishers.forbiddenIn(topic, partition), sequence), oldEpoch);
+            Violation.require(
+                    !reply.isOk() && !reply.failedWith(Reason.SEQUENCE_GAP), "an old epoch is not fenced", id);
         }
 
         private void sendNext() {
             Batch batch = inDoubt != null
                     ? inDoubt
-                    : new Batch(publishers.draft(topic, partition, scenario.oneOf(1, 2), 100, 0), sequence);
+                    : new Batch(publishers.draft(topic, partition, scenario.oneOf(1, 2), 20, 0), sequence);
             Presence told = send(batch).presence();
             if (told == Presence.ACKNOWLEDGED) {
                 inDoubt = null;
@@ -123,7 +139,10 @@ final class Producers {
                 sendNext();
             }
             if (isRemembered() && !recent.isEmpty()) {
-                send(recent.get(scenario.oneOf(0, recent.size() - 1, scenario.random.nextInt(recent.size()))));
+                send(recent.get(scenario.oneOf(
+                        0,
+                        Math.max(0, recent.size() - scenario.oneOf(1, 2, 3)),
+                        scenario.random.nextInt(recent.size()))));
             }
         }
 

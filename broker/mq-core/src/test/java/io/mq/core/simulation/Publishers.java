@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -35,6 +36,8 @@ final class Publishers {
 
     /** More than a page of the delay index, and more than a queue reads ahead. */
     private static final int MANY_MESSAGES = 1100;
+    /** How late a scheduled message may be. It includes an election and a retry. */
+    private static final int DUE_MILLIS_MAX = 3_000;
 
     /** A tombstone has no payload, so this header identifies it. */
     private static final String TOMBSTONE_HEADER = "id";
@@ -46,7 +49,7 @@ final class Publishers {
     private final List<UsedId> usedIds = new ArrayList<>();
 
     /** @param millisMin a lower bound of the start of the window */
-    private record UsedId(ModelTopic topic, Optional<DeduplicationId> id, long millisMin) {}
+    private record UsedId(Draft draft, Optional<DeduplicationId> id, long millisMin) {}
 
     /** Messages that are about to be published together. */
     record Draft(ModelTopic topic, int partition, List<ModelMessage> messages, Due due, Compression codec) {
@@ -94,8 +97,8 @@ final class Publishers {
         return draft(topic, scenario.random.nextInt(topic.partitions()), count, bytes, delayMillis);
     }
 
-    /** Returns a message that must never be stored, because it is sent with a deduplication id that is in use. */
-    Draft repeatIn(ModelTopic topic, int partition) {
+    /** Returns a message that must never be stored, such as one with a deduplication id that is in use. */
+    Draft forbiddenIn(ModelTopic topic, int partition) {
         Draft repeat = draft(topic, partition, 1, 10, 0);
         repeat.setPresence(Presence.ABSENT);
         return repeat;
@@ -123,7 +126,7 @@ final class Publishers {
                     ? Optional.of(scenario.oneOf("a", "a", "b", "c", "d", "k" + id))
                     : Optional.empty();
         } else {
-            key = count < MANY_MESSAGES && scenario.chance(20)
+            key = count < MANY_MESSAGES && scenario.chance(scenario.has(Feature.FEW_KEYS) ? 90 : 20)
                     ? Optional.of(scenario.oneOf("a", "b", "c"))
                     : Optional.empty();
         }
@@ -172,7 +175,11 @@ final class Publishers {
     void publish() {
         for (int i = scenario.oneOf(1, 1, 4); i > 0; i--) {
             Draft draft = draft();
-            send(draft, draft.batch());
+            if (scenario.uses(Feature.DEDUPLICATION, 60)) {
+                sendWithId(draft, 1);
+            } else {
+                send(draft, draft.batch());
+            }
         }
     }
 
@@ -200,10 +207,13 @@ final class Publishers {
 
     /** Sends one batch twice with a deduplication id. */
     void publishWithId() {
-        Draft draft = draft();
-        UsedId used = new UsedId(draft.topic, newId(), world.clock.millis());
+        sendWithId(draft(), 2);
+    }
+
+    private void sendWithId(Draft draft, int attempts) {
+        UsedId used = new UsedId(draft, newId(), world.clock.millis());
         Presence first = Presence.ABSENT;
-        for (int attempt = 0; attempt < 2; attempt++) {
+        for (int attempt = 0; attempt < attempts && world.clock.millis() < used.millisMin + 1_000; attempt++) {
             first = Collections.min(List.of(first, send(draft, draft.batch(), withId(draft, used.id))));
         }
         draft.setPresence(first);
@@ -214,14 +224,39 @@ final class Publishers {
 
     /** Uses an id again for another message, in any partition. */
     void repeatId() {
-        // The window has five minutes, of which the call itself may take one.
-        usedIds.removeIf(used -> !world.topics.contains(used.topic)
-                || world.clock.stamp() > used.millisMin + Duration.ofMinutes(4).toMillis());
+        usedIds.removeIf(used -> !isInUse(used));
         scenario.anyOf(usedIds).ifPresent(used -> {
-            Draft repeat = repeatIn(used.topic, scenario.random.nextInt(used.topic.partitions()));
+            Draft repeat = draft(used.draft.topic, scenario.random.nextInt(used.draft.topic.partitions()), 1, 10, 0);
             Reply<Published> reply = world.call("repeat an id with " + repeat, withId(repeat, used.id));
-            Violation.require(!reply.isOk() || reply.value().isDuplicate(), "an id is forgotten", repeat);
+            if (isInUse(used)) {
+                repeat.setPresence(Presence.ABSENT);
+                Violation.require(!reply.isOk() || reply.value().isDuplicate(), "an id is forgotten", repeat);
+            }
         });
+    }
+
+    private boolean isInUse(UsedId used) {
+        return world.topics.contains(used.draft.topic)
+                && world.clock.stamp() < used.millisMin + scenario.deduplicationWindow.toMillis();
+    }
+
+    /** Checks that messages are appended soon after their due time, unless damage or a full disk may delay them. */
+    void awaitDue(ModelTopic topic) {
+        if (world.hasDamage || scenario.has(Feature.FULL_DISK)) {
+            return;
+        }
+        long scheduledMax = topic.scheduledMax();
+        for (int waited = 0;
+                world.machine
+                                .ask(broker ->
+                                        broker.topics().describe(topic.name()).scheduled())
+                                .toOptional()
+                                .orElse(0L)
+                        > scheduledMax;
+                waited += 200) {
+            Violation.require(waited < DUE_MILLIS_MAX, "a scheduled message is late", topic);
+            world.sleep(200);
+        }
     }
 
     private static Function<Broker, CompletableFuture<Published>> withId(Draft draft, Optional<DeduplicationId> id) {
@@ -273,8 +308,19 @@ final class Publishers {
         }
     }
 
-    /** Forgets the schedule ids, which a restored node gives to other messages, and the ids that it may lack. */
-    void restart() {
+    /**
+     * Forgets the schedule ids, which a restored node gives to other messages, and the ids that it may lack.
+     *
+     * @param lost the messages that a recovery has reported as lost, whose ids must be free again
+     */
+    void restart(Set<ModelMessage> lost) {
+        for (UsedId used : usedIds) {
+            if (lost.containsAll(used.draft.messages) && used.draft.due.equals(Due.NOW)) {
+                Draft again = draft(used.draft.topic, used.draft.partition, 1, 10, 0);
+                Reply<Published> reply = world.call("replace a lost message by " + again, withId(again, used.id));
+                Violation.require(!reply.isOk() || !reply.value().isDuplicate(), "a lost message keeps its id", used);
+            }
+        }
         cancellations.clear();
         usedIds.clear();
     }

@@ -1,6 +1,7 @@
 package io.mq.core.simulation;
 
 import io.mq.batch.Record;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.admin.ListedMessage;
@@ -28,7 +29,11 @@ final class QueueWorkers {
     private final Scenario scenario;
     private final List<Lease> held = new ArrayList<>();
 
-    record Lease(ModelGroup group, ModelMessage message, String token, int seeks) {
+    /**
+     * @param call identifies the receive call
+     * @param endMillisMin a lower bound of the lease's end
+     */
+    record Lease(ModelGroup group, ModelMessage message, String token, int seeks, int call, long endMillisMin) {
         /** A seek ends all leases, also those that a prepared transaction holds. */
         boolean isAfterLastSeek() {
             return seeks == group.seeks();
@@ -47,13 +52,21 @@ final class QueueWorkers {
 
     /** Receives some messages, settles most of them, and holds the others. */
     void work(ModelGroup group) {
-        for (Lease lease : receive(group, scenario.oneOf(1, 3, 8))) {
-            if (scenario.chance(25)) {
-                held.add(lease);
-            } else {
+        List<Lease> leases = receive(group, scenario.oneOf(1, 3, 8));
+        if (!leases.isEmpty() && scenario.uses(Feature.FEW_KEYS, 50)) {
+            list(group, DeliveryState.BLOCKED, false).forEach(queued -> group.listedAsBlocked(read(group, queued)));
+        }
+        held.addAll(leases);
+        for (Lease lease : leases) {
+            if (scenario.chance(75) && held.remove(lease)) {
                 settle(List.of(lease), anyAction());
             }
         }
+    }
+
+    /** Often rejects the message, which leaves work for a background task. */
+    void settleOne(ModelGroup group) {
+        receive(group, 1).forEach(lease -> settle(List.of(lease), scenario.oneOf(Action.REJECT, anyAction())));
     }
 
     void settleHeld() {
@@ -64,9 +77,38 @@ final class QueueWorkers {
     Optional<Lease> takeOrReceive() {
         return scenario.chance(50)
                 ? takeHeld()
-                : scenario.anyOf(world.groups())
-                        .filter(ModelGroup::isQueue)
-                        .flatMap(group -> receive(group, 1).stream().findAny());
+                : scenario.anyOf(world.groups()).filter(ModelGroup::isQueue).flatMap(group -> {
+                    List<Lease> leases = receive(group, 3);
+                    leases.stream().skip(1).forEach(held::add);
+                    return leases.stream().findFirst();
+                });
+    }
+
+    /** Checks that a lease that has ended without an ack has taken the later leases of its key with it. */
+    void checkRevoked(Lease ended) {
+        ModelGroup group = ended.group;
+
+        List<Lease> revoked = held.stream()
+                .filter(later -> later.call == ended.call && ended.message.precedes(later.message))
+                .toList();
+        if (revoked.isEmpty()) {
+            return;
+        }
+        world.applyRules();
+        if (world.clock.stamp() >= ended.endMillisMin || !group.isOwed(ended.message)) {
+            return;
+        }
+        held.removeAll(revoked);
+        for (Lease later : revoked) {
+            List<Settlement> ack = List.of(new Settlement(later.token, Action.ACK, Optional.empty(), ""));
+            var reply = world.call(
+                    "ack the revoked " + later,
+                    broker -> broker.queues().settle(group.topic().name(), group.name(), ack));
+            Violation.require(
+                    !reply.isOk() || reply.value().get(0).failure().isPresent(),
+                    "a lease outlives an earlier one of its key",
+                    later);
+        }
     }
 
     private Optional<Lease> takeHeld() {
@@ -77,8 +119,9 @@ final class QueueWorkers {
 
     /** Fails all messages that are still held, as a worker does whose database has gone. */
     void rejectAllHeld() {
-        held.forEach(lease -> settle(List.of(lease), scenario.has(Feature.DEAD_LETTERS) ? Action.REJECT : Action.NACK));
-        held.clear();
+        while (!held.isEmpty()) {
+            settle(List.of(held.remove(0)), scenario.has(Feature.DEAD_LETTERS) ? Action.REJECT : Action.NACK);
+        }
     }
 
     private Action anyAction() {
@@ -89,7 +132,17 @@ final class QueueWorkers {
 
     List<Lease> receive(ModelGroup group, int count) {
         Duration lease = Duration.ofSeconds(scenario.oneOf(2, 100));
-        WorkRequest request = new WorkRequest(group.topic().name(), group.name(), "worker", "test", Optional.of(lease))
+        long endMillisMin = world.clock.millis() + lease.toMillis();
+        int call = world.nextId();
+        boolean takesKeyRuns = scenario.uses(Feature.FEW_KEYS, 60);
+        WorkRequest request = new WorkRequest(
+                        group.topic().name(),
+                        group.name(),
+                        "worker",
+                        "test",
+                        StartPosition.EARLIEST,
+                        Optional.of(lease),
+                        takesKeyRuns)
                 .withSelection(
                         scenario.uses(Feature.FILTERS, 20) || scenario.uses(Feature.PRIORITIES, 60)
                                 ? Selection.parse(scenario.oneOf("", Publishers.FILTER), true, false)
@@ -100,12 +153,40 @@ final class QueueWorkers {
             group.receiveFailed();
         }
         List<Lease> leases = reply.toOptional().orElse(List.of()).stream()
-                .map(leased -> new Lease(group, read(group, leased.message()), leased.token(), group.seeks()))
+                .map(leased -> new Lease(
+                        group, read(group, leased.message()), leased.token(), group.seeks(), call, endMillisMin))
                 .toList();
         world.log("receive for " + group + ": " + (reply.isOk() ? leases : reply));
         Violation.require(leases.size() <= group.leasesMax(), "a pause or a limit is ignored", group);
-        leases.forEach(each -> group.delivered(each.message));
+        reply.toOptional()
+                .orElse(List.of())
+                .forEach(leased -> Violation.require(
+                        leased.attempt() <= group.options().attemptsMax(),
+                        "a message has too many attempts",
+                        leased.token()));
+        delivered(group, leases, takesKeyRuns);
         return leases;
+    }
+
+    private void delivered(ModelGroup group, List<Lease> leases, boolean takesKeyRuns) {
+        List<ModelMessage> run = new ArrayList<>();
+        if (leases.stream().anyMatch(lease -> lease.message.content().key().isPresent())) {
+            group.topic().applyRules();
+        }
+        for (Lease lease : leases) {
+            group.checkKeyOrder(lease.message, run);
+            group.delivered(lease.message);
+            if (takesKeyRuns && lease.message.content().key().isPresent()) {
+                if (run.stream()
+                        .anyMatch(earlier -> earlier.content()
+                                .key()
+                                .equals(lease.message.content().key()))) {
+                    // The failure of an earlier message would release it.
+                    group.released(lease.message);
+                }
+                run.add(lease.message);
+            }
+        }
     }
 
     private static ModelMessage read(ModelGroup group, QueuedRecord queued) {
@@ -134,6 +215,9 @@ final class QueueWorkers {
                 case REJECT -> group.rejected(message, result.isOk());
                 case RELEASE -> group.released(message);
                 case NACK, RENEW, PARK -> {}
+            }
+            if (result.isOk() && action != Action.ACK && action != Action.RENEW) {
+                checkRevoked(leases.get(i));
             }
         }
     }

@@ -26,6 +26,8 @@ final class Scenario {
     /** A batch of this size is journaled by reference. */
     static final int LARGE_BYTES = 3000;
 
+    static final Duration GROUP_EXPIRATION = Duration.ofSeconds(4);
+
     private static final int JOURNAL_FILE_BYTES = 76 << 10;
 
     final SplittableRandom random;
@@ -33,6 +35,7 @@ final class Scenario {
     final long freeBytesMin;
     final TopicRules defaultRules;
     final Duration producerExpiration;
+    final Duration deduplicationWindow;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private final Map<String, String> settings = new TreeMap<>();
     private final int segmentBytes;
@@ -49,6 +52,7 @@ final class Scenario {
         defaultRules = TopicRules.retaining(
                 TopicRules.UNLIMITED, has(Feature.NODE_WIDE_RETENTION) ? 10_000 : TopicRules.UNLIMITED);
         producerExpiration = oneOf(Duration.ofSeconds(30), Duration.ofDays(7));
+        deduplicationWindow = oneOf(Duration.ofSeconds(6), Duration.ofMinutes(5));
         chooseSettings();
     }
 
@@ -70,6 +74,9 @@ final class Scenario {
         settings.put("mq.snapshot.keep", oneOf("1", "2"));
         settings.put("mq.connections.timeout", "5s");
         settings.put("mq.queues.state-bytes-max", oneOf("200KiB", "40MiB"));
+        if (has(Feature.IDLE_GROUPS)) {
+            settings.put("mq.groups.expiration", GROUP_EXPIRATION.toSeconds() + "s");
+        }
         if (has(Feature.SNAPSHOTS) && chance(25)) {
             settings.put("mq.snapshot.interval", "8s");
         }

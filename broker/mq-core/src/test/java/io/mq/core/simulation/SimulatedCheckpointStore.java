@@ -8,6 +8,7 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.task.Action;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,8 +23,23 @@ import java.util.BitSet;
  * Replaces Derby by one file on the simulated disk. A save is atomic, a power cut can come before or after it, and it
  * needs free space whenever the file must grow.
  */
-record SimulatedCheckpointStore(SimulatedDisk medium, Disk disk, Path directory) implements CheckpointStore {
+final class SimulatedCheckpointStore implements CheckpointStore {
+
     private static final int PAGE_BYTES = 2048;
+
+    private final SimulatedDisk medium;
+    private final Disk disk;
+    private final Path directory;
+    private final Action beforeSave;
+    /** The rows after the last save, so that the next one need not decode the file. Null after any other write. */
+    private InMemoryCheckpointStore saved;
+
+    SimulatedCheckpointStore(SimulatedDisk medium, Disk disk, Path directory, Action beforeSave) {
+        this.medium = medium;
+        this.disk = disk;
+        this.directory = directory;
+        this.beforeSave = beforeSave;
+    }
 
     private Path file() {
         return directory.resolve("image");
@@ -43,13 +59,16 @@ record SimulatedCheckpointStore(SimulatedDisk medium, Disk disk, Path directory)
 
     @Override
     public void save(StateDelta delta) throws IOException {
-        InMemoryCheckpointStore merged = new InMemoryCheckpointStore(load());
+        beforeSave.run();
+        InMemoryCheckpointStore merged = saved != null ? saved : new InMemoryCheckpointStore(load());
         merged.save(delta);
         replace(merged.load());
+        saved = merged;
     }
 
     @Override
     public void replace(StateImage image) throws IOException {
+        saved = null;
         ByteArrayOutputStream encoded = new ByteArrayOutputStream();
         StateImageCodec.encode(image, new DataOutputStream(encoded));
         disk.createDirectories(directory);

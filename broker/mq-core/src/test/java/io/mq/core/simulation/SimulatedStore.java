@@ -7,6 +7,7 @@ import io.mq.core.simulation.runtime.Scheduler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,6 +23,7 @@ final class SimulatedStore implements ObjectStore {
 
     private final MemoryObjectStore memory = new MemoryObjectStore();
     private final Set<String> writtenKeys = new TreeSet<>();
+    private final Set<String> readKeys = new HashSet<>();
     private final Scheduler scheduler;
     private final Scenario scenario;
     private final int latencyMicrosMax;
@@ -106,7 +108,13 @@ final class SimulatedStore implements ObjectStore {
 
     @Override
     public InputStream get(String key) throws IOException {
-        return memory.get(key);
+        InputStream content = memory.get(key);
+        readKeys.add(key);
+        return content;
+    }
+
+    boolean wasRead(String key) {
+        return readKeys.contains(key);
     }
 
     @Override

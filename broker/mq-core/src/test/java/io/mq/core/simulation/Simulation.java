@@ -29,6 +29,7 @@ public final class Simulation {
     private final KafkaCoordinator coordinator;
     private final Administrator administrator;
     private final GroupControls controls;
+    private final PassingGroups passingGroups;
     private final Backups backups;
     private final Disasters disasters;
 
@@ -47,9 +48,11 @@ public final class Simulation {
         coordinator = new KafkaCoordinator(world);
         administrator = new Administrator(world);
         controls = new GroupControls(world);
+        passingGroups = new PassingGroups(world, administrator);
         backups = new Backups(world);
-        disasters = new Disasters(world, backups, administrator, () -> {
-            publishers.restart();
+        disasters = new Disasters(world, backups, administrator, lost -> {
+            publishers.restart(lost);
+            passingGroups.restart();
             producers.restart();
             kafkaProducers.restart();
             workers.restart();
@@ -77,6 +80,7 @@ public final class Simulation {
     private int play() {
         world.log(scenario.toString());
         world.scheduler.trace().onException(world.machine::rejectBug);
+        world.scheduler.trace().onCommand(command -> world.machine.beforeCommand());
         addClients();
         addAdministration();
         addFaults();
@@ -99,6 +103,7 @@ public final class Simulation {
         if (scenario.has(Feature.GROUP_CONTROLS)) {
             world.groups().forEach(controls::lift);
         }
+        passingGroups.awaitExpiry();
         new FinalChecks(world, readers, workers, administrator, backups).run();
         world.machine.stop();
         return count;
@@ -110,6 +115,7 @@ public final class Simulation {
             disasters.ensureRunning();
             producers.reconnect();
             kafkaProducers.reconnect();
+            transactions.reconnect();
         }
         disasters.ensureRunning();
     }
@@ -127,6 +133,17 @@ public final class Simulation {
         add(3, onTopic(readers::readAll), Feature.COMPACTION);
         add(1, publishers::scheduleMany, Feature.DELAY, Feature.LARGE_BATCHES);
         add(2, publishers::cancelScheduled, Feature.DELAY);
+        add(4, onTopic(publishers::awaitDue), Feature.DELAY);
+        add(4, onTopic(passingGroups::use), Feature.IDLE_GROUPS);
+        add(
+                1,
+                onTopic(topic -> passingGroups.withKafkaMember(topic, () -> {
+                    administrator.alterTopic(topic);
+                    publishers.publishTo(topic, 2);
+                })),
+                Feature.KAFKA,
+                Feature.DELETE_SETTLED);
+        add(1, onGroup(true, thenRestart(workers::settleOne)), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(6, onGroup(false, group -> readers.consume(group, scenario.oneOf(2, 20), 100)), Feature.LOG_GROUPS);
         add(20, onGroup(true, workers::work), Feature.QUEUE_GROUPS);
         add(4, workers::settleHeld, Feature.QUEUE_GROUPS);
@@ -144,13 +161,15 @@ public final class Simulation {
         add(6, () -> administrator.createGroup(true), Feature.QUEUE_GROUPS);
         add(3, onGroup(scenario.chance(70), controls::change), Feature.GROUP_CONTROLS);
         add(1, onTopic(administrator::trim), Feature.PURGE);
-        add(1, onGroup(true, administrator::purge), Feature.PURGE);
-        add(1, onGroup(scenario.chance(50), administrator::rewind), Feature.PURGE);
+        add(1, onGroup(true, thenRestart(administrator::purge)), Feature.PURGE);
+        add(1, onGroup(true, thenRestart(administrator::rewind)), Feature.PURGE);
+        add(1, onGroup(false, thenRestart(administrator::rewind)), Feature.LOG_GROUPS);
         add(1, onTopic(administrator::replaceTopic), Feature.DELETE_TOPICS_AND_GROUPS);
         add(1, onTopic(administrator::deleteDeadLetters), Feature.DELETE_TOPICS_AND_GROUPS);
         add(1, onGroup(scenario.chance(50), administrator::deleteGroup), Feature.DELETE_TOPICS_AND_GROUPS);
         add(1, onTopic(administrator::abandonClaim), Feature.CLAIMS_AND_USERS);
         add(1, administrator::changeUser, Feature.CLAIMS_AND_USERS);
+        add(2, passingGroups::prune, Feature.IDLE_GROUPS);
         add(6, backups::startJob, Feature.SNAPSHOTS);
         add(1, disasters::restart);
     }
@@ -158,6 +177,10 @@ public final class Simulation {
     private void addFaults() {
         Faults faults = new Faults(world, backups);
         add(2, faults::cutPower, Feature.POWER_CUTS);
+        add(6, world.machine::cutPowerAfterJournalRelease, Feature.POWER_CUTS, Feature.CHECKPOINT_ERRORS);
+        add(2, faults::failCheckpoints, Feature.CHECKPOINT_ERRORS);
+        add(1, onTopic(topic -> faults.damageUpload(topic, publishers)), Feature.DAMAGED_OBJECTS, Feature.TIERING);
+        add(1, () -> disasters.recoverFrom(faults::damageFile), Feature.DAMAGED_FILES, Feature.RECOVER);
         add(2, faults::cutPowerDuringCompaction, Feature.POWER_CUTS, Feature.COMPACTION);
         add(4, faults::awaitCompaction, Feature.COMPACTION);
         add(2, faults::deposeLeader, Feature.SHARDS);
@@ -184,6 +207,21 @@ public final class Simulation {
         if (Arrays.stream(features).allMatch(scenario::has)) {
             operations.addAll(Collections.nCopies(weight * scenario.oneOf(1, 2, 3), operation));
         }
+    }
+
+    /**
+     * Often restarts the node right after a change, and again after the background work that follows. A later change of
+     * the same group would hide that a checkpoint has missed this one.
+     */
+    private Consumer<ModelGroup> thenRestart(Consumer<ModelGroup> change) {
+        return group -> {
+            change.accept(group);
+            for (int i = scenario.oneOf(0, 0, 1, 2); i > 0 && world.machine.isRunning(); i--) {
+                world.machine.stop();
+                reconnect();
+                world.sleep(300);
+            }
+        };
     }
 
     private Runnable onTopic(Consumer<ModelTopic> operation) {

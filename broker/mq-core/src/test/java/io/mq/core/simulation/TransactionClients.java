@@ -1,17 +1,22 @@
 package io.mq.core.simulation;
 
 import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelMessage.Presence;
+import io.mq.core.simulation.model.Violation;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The clients that publish and ack in local transactions, and an XA transaction manager. */
@@ -22,6 +27,10 @@ final class TransactionClients {
     private final Publishers publishers;
     private final QueueWorkers workers;
     private final Map<String, Work> prepared = new LinkedHashMap<>();
+    /** The decisions that mq has not confirmed yet; true for a commit. */
+    private final Map<String, Boolean> decisions = new HashMap<>();
+
+    private final Set<String> completed = new HashSet<>();
 
     /** @param ids the deduplication ids of some drafts, and of further drafts that repeat them */
     private record Work(
@@ -70,7 +79,7 @@ final class TransactionClients {
         if (world.scenario.uses(Feature.DEDUPLICATION, 50)) {
             Publishers.Draft first = drafts.get(0);
             ids.put(first, publishers.newId().orElseThrow());
-            ids.put(publishers.repeatIn(first.topic(), first.partition()), ids.get(first));
+            ids.put(publishers.forbiddenIn(first.topic(), first.partition()), ids.get(first));
         }
         return new Work(drafts, ids, workers.takeOrReceive());
     }
@@ -101,23 +110,76 @@ final class TransactionClients {
         if (reply.isOk()) {
             prepared.put(xid, work);
             work.drafts.forEach(draft -> draft.messages().forEach(ModelMessage::prepared));
+            if (world.scenario.chance(40)) {
+                tryDecide(xid);
+            }
         }
     }
 
     void decideOne() {
-        world.scenario.anyOf(List.copyOf(prepared.keySet())).ifPresent(this::decide);
+        world.scenario.anyOf(List.copyOf(prepared.keySet())).ifPresent(this::tryDecide);
+    }
+
+    /** A power cut may separate the shards' steps. The decision then stays in doubt until a later attempt. */
+    private void tryDecide(String xid) {
+        boolean isCommit = decisionFor(xid);
+        if (isCommit) {
+            prepared.get(xid).ended(Presence.UNKNOWN);
+        }
+        if (world.scenario.shards > 1 && world.scenario.chance(40)) {
+            world.machine.cutPowerAfterCommands(world.scenario.oneOf(0, 1, 1, 1, 2));
+        }
+        Reply<?> reply = world.call(
+                (isCommit ? "commit " : "roll back ") + xid,
+                broker -> broker.transactions().prepared().decide(xid, isCommit, false, owner -> {}));
+        if (reply.isOk() || reply.failedWith(Reason.TRANSACTION_NOT_FOUND)) {
+            complete(xid);
+        }
+    }
+
+    private boolean decisionFor(String xid) {
+        return decisions.computeIfAbsent(xid, undecided -> prepared.containsKey(xid) && world.scenario.chance(55));
     }
 
     private void decide(String xid) {
-        Work work = prepared.remove(xid);
-        boolean isCommit = work != null && world.scenario.chance(70);
+        boolean isCommit = decisionFor(xid);
         world.insist(
                 (isCommit ? "commit " : "roll back ") + xid,
                 broker -> broker.transactions().prepared().decide(xid, isCommit, false, owner -> {}),
                 Reason.TRANSACTION_NOT_FOUND);
-        if (isCommit) {
+        complete(xid);
+    }
+
+    private void complete(String xid) {
+        Work work = prepared.remove(xid);
+        completed.add(xid);
+        if (decisions.remove(xid)) {
             work.ended(Presence.ACKNOWLEDGED);
+        } else if (work != null) {
+            work.lease.ifPresent(workers::checkRevoked);
         }
+    }
+
+    /** Compares mq's prepared transactions with the transaction manager's, as that does after a broken connection. */
+    void reconnect() {
+        if (!decisions.isEmpty() && world.scenario.chance(70)) {
+            // This lets mq's own recovery finish an interrupted decision.
+            world.sleep(2_500);
+        }
+        world.machine
+                .call(broker -> broker.transactions().prepared().list(owner -> true, topic -> true))
+                .toOptional()
+                .ifPresent(listed -> {
+                    List<String> xids =
+                            listed.stream().map(TransactionDescription::xid).toList();
+                    xids.forEach(xid -> Violation.require(
+                            !completed.contains(xid), "a decided transaction is prepared again", xid));
+                    prepared.keySet()
+                            .forEach(xid -> Violation.require(
+                                    xids.contains(xid) || decisions.containsKey(xid),
+                                    "a prepared transaction is lost",
+                                    xid));
+                });
     }
 
     /** Decides all transactions, and rolls back those whose preparation was never confirmed. */
@@ -132,5 +194,7 @@ final class TransactionClients {
     /** Gives up the transactions, which a restored node may not know. */
     void restart() {
         prepared.clear();
+        decisions.clear();
+        completed.clear();
     }
 }

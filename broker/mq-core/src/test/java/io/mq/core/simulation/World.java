@@ -41,6 +41,8 @@ final class World {
 
     /** Whether a restore or recovery has printed a loss. */
     boolean isLossPrinted;
+    /** Whether a recovery has returned to an older state, and so may repeat work. */
+    boolean hasLostState;
 
     private int lastId;
 
@@ -105,6 +107,7 @@ final class World {
         applyRules();
         machine.cutPowerAfter(-1);
         machine.removeLimit();
+        machine.failCheckpointsFor(Duration.ZERO);
         machine.store.endOutage();
         machine.store.removeLimit();
     }

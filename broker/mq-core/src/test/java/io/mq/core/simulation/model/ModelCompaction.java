@@ -110,7 +110,10 @@ public record ModelCompaction(ModelTopic topic) {
     }
 
     private static boolean mustHaveEffect(ModelMessage message) {
-        return message.presence == Presence.ACKNOWLEDGED && hasOffset(message) && !message.mayBeDeleted;
+        return message.presence == Presence.ACKNOWLEDGED
+                && hasOffset(message)
+                && !message.mayBeDeleted
+                && !message.mayBeInAcceptedGap;
     }
 
     private static boolean mayBeRemoved(ModelMessage message, List<ModelMessage> history, Set<ModelMessage> read) {

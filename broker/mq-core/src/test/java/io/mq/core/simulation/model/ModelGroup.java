@@ -3,6 +3,7 @@ package io.mq.core.simulation.model;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A log group or queue group of one topic, and the messages that mq still owes it. */
 public final class ModelGroup {
@@ -31,6 +32,8 @@ public final class ModelGroup {
     private final ModelTopic topic;
     private final Options options;
     private final Map<ModelMessage, Status> statuses = new HashMap<>();
+    /** For each message that mq has listed as blocked, the delivered message that blocks it. */
+    private final Map<ModelMessage, ModelMessage> blockers = new HashMap<>();
 
     /** The receive calls that failed, each of which may have used an attempt of any message. */
     private int failedReceives;
@@ -59,6 +62,39 @@ public final class ModelGroup {
         status.deliveries++;
         if (options.isQueue) {
             status.keptStamp = Math.min(status.keptStamp, topic.clock.stamp());
+        }
+    }
+
+    /** Checks that a message does not overtake one with its key, except for those of the same response. */
+    public void checkKeyOrder(ModelMessage message, List<ModelMessage> response) {
+        unfinishedBefore(message)
+                .forEach(earlier -> Violation.require(
+                        response.contains(earlier) || earlier.mayBeDamaged,
+                        "a key is out of order",
+                        message + " before " + earlier));
+    }
+
+    private Stream<ModelMessage> unfinishedBefore(ModelMessage message) {
+        return message.content.key().isEmpty()
+                ? Stream.empty()
+                : topic.messages()
+                        .filter(earlier -> earlier.precedes(message) && isOwed(earlier) && !mayBeDead(earlier));
+    }
+
+    public void listedAsBlocked(ModelMessage message) {
+        unfinishedBefore(message)
+                .filter(earlier -> status(earlier).keptStamp != NEVER)
+                .findFirst()
+                .ifPresent(blocker -> blockers.put(message, blocker));
+    }
+
+    /** A message survives retention if it is blocked by one that does. */
+    void startsAt(int partition, long start) {
+        blockers.values().removeIf(blocker -> mayHaveFinished(blocker) || blocker.mayBeDamaged);
+        for (ModelMessage blocked : blockers.keySet()) {
+            if (blocked.partition == partition && blocked.offset < start) {
+                status(blocked).keptStamp = Math.min(status(blocked).keptStamp, topic.clock.stamp());
+            }
         }
     }
 
@@ -94,6 +130,7 @@ public final class ModelGroup {
 
     /** A released message counts as never delivered, so retention may delete it. */
     public void released(ModelMessage message) {
+        blockers.values().removeIf(message::equals);
         status(message).keptStamp = NEVER;
     }
 
@@ -127,6 +164,7 @@ public final class ModelGroup {
     }
 
     void rollBack(long stamp) {
+        blockers.clear();
         for (Status status : statuses.values()) {
             status.mayBeDropped |= status.mayBeDroppedBeforeSeek;
             status.doneStamp = status.doneStamp < stamp ? status.doneStamp : NEVER;
@@ -173,10 +211,13 @@ public final class ModelGroup {
 
     /** Returns the messages that the group must still be able to get, if need be by a redrive. */
     public List<ModelMessage> owed() {
-        return topic.messages()
-                .filter(message -> message.presence == ModelMessage.Presence.ACKNOWLEDGED && !mayBeSkipped(message))
-                .filter(message -> !message.mayBeDeleted || status(message).keptStamp != NEVER)
-                .toList();
+        return topic.messages().filter(this::isOwed).toList();
+    }
+
+    public boolean isOwed(ModelMessage message) {
+        return message.presence == ModelMessage.Presence.ACKNOWLEDGED
+                && !mayBeSkipped(message)
+                && (!message.mayBeDeleted || status(message).keptStamp != NEVER);
     }
 
     /** Returns the messages that must reach the dead-letter topic. */

@@ -35,6 +35,7 @@ public final class ModelMessage {
     final int partition;
     final Content content;
     final boolean isScheduled;
+    final long delayMillis;
     boolean isTransactional;
     boolean wasPrepared;
     Presence presence = Presence.UNKNOWN;
@@ -66,6 +67,7 @@ public final class ModelMessage {
     boolean mayBeExpired;
     boolean mayBeDuplicated;
     boolean mayBeCompacted;
+    boolean mayBeInAcceptedGap;
 
     /** The message is a tombstone that compaction may have removed without a later message of its key. */
     boolean mayBePurged;
@@ -86,6 +88,7 @@ public final class ModelMessage {
         this.content = content;
         this.ttlMillisMin = content.ttlMillis;
         this.isScheduled = delayMillis > 0;
+        this.delayMillis = delayMillis;
         this.appendMillisMin = topic.clock.millis() + delayMillis;
         this.clockMillisMin = appendMillisMin;
     }
@@ -132,6 +135,15 @@ public final class ModelMessage {
             Violation.require(appendMillis.orElse(millis) == millis, "an append time has changed", this);
             appendMillis = OptionalLong.of(millis);
         }
+    }
+
+    /** Returns whether a queue must deliver this message before another, because of their key. */
+    public boolean precedes(ModelMessage other) {
+        return offset != NO_OFFSET
+                && offset < other.offset
+                && partition == other.partition
+                && content.key.isPresent()
+                && content.key.equals(other.content.key);
     }
 
     boolean isDue() {

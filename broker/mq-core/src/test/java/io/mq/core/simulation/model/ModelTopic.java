@@ -30,6 +30,7 @@ public final class ModelTopic {
     private TopicRules rules;
     private int id;
     private boolean isOnHold;
+    private int ruleChanges;
 
     /** @param isCompactable whether the topic may be compacted at some time, and therefore has no conflicting feature */
     public ModelTopic(ModelClock clock, String name, int id, int partitions, boolean isCompactable, TopicRules rules) {
@@ -47,6 +48,7 @@ public final class ModelTopic {
         rulesUntil.replaceAll((old, until) -> Math.min(until, clock.stamp()));
         rulesUntil.put(confirmed, Long.MAX_VALUE);
         rules = confirmed;
+        ruleChanges++;
     }
 
     public ModelMessage add(int partition, ModelMessage.Content content, long delayMillis) {
@@ -72,14 +74,15 @@ public final class ModelTopic {
 
     /** Grants what the settings permit now. Must be called before anything that makes the rules stricter. */
     public void applyRules() {
+        long now = clock.millis();
         for (ModelMessage message : messages.values()) {
             message.mayBeAppended |= message.presence != Presence.ABSENT && message.isDue();
             if (message.offset == ModelMessage.NO_OFFSET && (message.mayBeAppended || !message.isScheduled)) {
-                message.appendMillisMin = Math.min(message.appendMillisMin, clock.millis());
+                message.appendMillisMin = Math.min(message.appendMillisMin, now);
             }
             if (message.mayBeAppended) {
-                message.clockMillisMin = Math.min(message.clockMillisMin, clock.millis());
-                message.replayedMillis = Math.min(message.replayedMillis, clock.millis());
+                message.clockMillisMin = Math.min(message.clockMillisMin, now);
+                message.replayedMillis = Math.min(message.replayedMillis, now);
             }
         }
         rulesUntil.forEach((possible, until) -> {
@@ -94,6 +97,7 @@ public final class ModelTopic {
         if (!applied.hasRetention()) {
             return;
         }
+        long now = clock.millis();
         long[] surplusBefore = IntStream.range(0, partitions())
                 .mapToLong(partition -> surplusBefore(partition, applied.retentionBytes()))
                 .toArray();
@@ -101,7 +105,7 @@ public final class ModelTopic {
             if (!message.mayBeAppended) {
                 continue;
             }
-            long age = clock.millis() - message.appendMillisMin;
+            long age = now - message.appendMillisMin;
             message.ttlMillisMin = Math.min(message.ttlMillisMin, applied.ttlMillis());
             message.mayBeExpired |= age >= message.ttlMillisMin;
             message.mayBeEvicted |= age >= applied.localRetentionMillis();
@@ -166,6 +170,24 @@ public final class ModelTopic {
         for (ModelMessage message : log(partition).headMap(start).values()) {
             Violation.require(!message.isRetained() || message.mayBeDestroyed, "deleted without a rule", message);
         }
+        groups.forEach(group -> group.startsAt(partition, start));
+    }
+
+    /** Returns how many messages may still be scheduled once all that are due now have been appended. */
+    public long scheduledMax() {
+        return messages()
+                .filter(message -> message.isScheduled
+                        && message.presence != Presence.ABSENT
+                        && message.presenceStamp + message.delayMillis > clock.millis())
+                .count();
+    }
+
+    /** Records that the operator lets readers pass lost offsets. */
+    public void gapAccepted(int partition, long start, long end) {
+        for (ModelMessage message : log(partition).subMap(start, end).values()) {
+            Violation.require(!message.isRetained() || message.mayBeDestroyed, "a gap has a sound message", message);
+            message.mayBeInAcceptedGap = true;
+        }
     }
 
     public void trimmed(int partition, long before) {
@@ -190,8 +212,12 @@ public final class ModelTopic {
         }
     }
 
-    /** Records that a fault has hit one copy of an offset. */
-    public void damaged(int partition, long offset, Copies left) {
+    /**
+     * Records that a fault has hit one copy of an offset.
+     *
+     * @param mayBeVerified whether mq may have read that copy back before the fault
+     */
+    public void damaged(int partition, long offset, Copies left, boolean mayBeVerified) {
         ModelMessage known = log(partition).get(offset);
         Stream<ModelMessage> hit = known != null
                 ? Stream.of(known)
@@ -200,8 +226,9 @@ public final class ModelTopic {
         hit.forEach(message -> {
             message.mayBeDamaged = true;
             // Eviction and pruning may already have verified the tiered object, and be about to delete their copy.
-            boolean isSafe =
-                    left.isTiered || (left.isLocal && !message.mayBeEvicted) || (left.isInSnapshot && !wasEverTiered());
+            boolean isSafe = left.isTiered
+                    || (left.isLocal && !(message.mayBeEvicted && mayBeVerified))
+                    || (left.isInSnapshot && !wasEverTiered());
             message.mayBeDestroyed |= !isSafe;
         });
     }
@@ -334,6 +361,10 @@ public final class ModelTopic {
 
     public TopicRules rules() {
         return rules;
+    }
+
+    public int ruleChanges() {
+        return ruleChanges;
     }
 
     public long createdStamp() {

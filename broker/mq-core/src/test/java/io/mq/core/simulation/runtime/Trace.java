@@ -28,9 +28,9 @@ public final class Trace {
         return lines;
     }
 
-    /** Sets the listener for each command that is written to a journal. */
+    /** Adds a listener for each command that is written to a journal. */
     public void onCommand(Consumer<Object> listener) {
-        commandListener = listener;
+        commandListener = commandListener.andThen(listener);
     }
 
     /** Sets the listener for each exception that is logged. */
