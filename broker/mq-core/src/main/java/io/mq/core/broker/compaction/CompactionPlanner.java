@@ -100,8 +100,11 @@ final class CompactionPlanner {
                         .times()
                         .findAppendTime(log.segments().tier().skipGap(limit))
                         .orElse(now);
+        long eligible = age - Math.min(age, lagMin);
+        // Retention judges a segment by its newest record, so the active segment must not span much more time.
+        long spanMax = context.retentionOf(log.topic()).toMillis() / SegmentGroups.RETENTION_DIVISOR;
         // If the minimum is the greater one, records would otherwise become overdue one at a time, each for a pass.
-        if (age - (lagMax > lagMin ? 0 : Math.min(age, lagMin)) < lagMax) {
+        if ((lagMax > lagMin ? age : eligible) < lagMax && eligible <= spanMax) {
             return 0;
         }
         return lagMin == 0 ? end : log.segments().times().offsetAtTime(now - lagMin + 1);

@@ -12,7 +12,7 @@ import java.util.List;
 final class SegmentGroups {
 
     /** Retention deletes a segment by its newest record, so merging may prolong it by this fraction. */
-    private static final int RETENTION_DIVISOR = 4;
+    static final int RETENTION_DIVISOR = 4;
 
     private SegmentGroups() {}
 

@@ -372,6 +372,11 @@ class CleanerTest {
         assertFirstOfTwoMessagesExpiresInTime(Duration.ofSeconds(1));
     }
 
+    @Test
+    void activeSegmentIsClosedInTimeForRetention() throws IOException {
+        assertFirstOfTwoMessagesExpiresInTime(DAY);
+    }
+
     private void assertFirstOfTwoMessagesExpiresInTime(Duration lagMax) throws IOException {
         Duration retention = Duration.ofSeconds(25);
         fixture.create(TopicConfig.DEFAULTS
