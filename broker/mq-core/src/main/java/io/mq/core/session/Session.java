@@ -628,11 +628,12 @@ public final class Session {
 
     /**
      * Seeks the group in all of its topics, except those hidden from the caller. The topics are processed one at a time
-     * in name order. If a seek fails, the earlier seeks are not rolled back.
+     * in name order, after a dry run of all. If a seek still fails, the earlier seeks are not rolled back.
      */
     public CompletableFuture<List<TopicSeekResult>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
         authorizer.require(Operation.SEEK, Kind.GROUP, group);
-        return broker.caughtUp().thenCompose(upToDate -> {
+        CompletableFuture<?> checked = isDryRun ? broker.caughtUp() : seekAllTopics(group, to, true);
+        return checked.thenCompose(upToDate -> {
             List<TopicSeekResult> sought = new ArrayList<>();
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
             for (String topic : visiblePartOf(group).topics()) {

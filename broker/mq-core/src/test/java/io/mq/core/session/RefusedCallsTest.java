@@ -113,7 +113,8 @@ class RefusedCallsTest extends SessionFixture {
                                                 CONNECTION, CONNECTION, kind, kind.name(), "wide", "", 0))),
                         withRoom(SOME_ROOM, "metadata", () -> move(kind, "wide", "")),
                         withoutConsumers("consumers", () -> move(kind, "wide", "")),
-                        limited("name-chars-max", 16, Reason.INVALID_NAME, () -> move(kind, "wide", ""))));
+                        limited("groups-max", 2, Reason.LIMIT_REACHED, () -> move(kind, "wide", "")),
+limited("name-chars-max", 16, Reason.INVALID_NAME, () -> move(kind, "wide", ""))));
     }
 
     @Test
@@ -154,7 +155,8 @@ class RefusedCallsTest extends SessionFixture {
                 withRoom(3500, "queue whose topic alone fits", () -> ensureQueue("new")),
                 withRoom(SOME_ROOM, "queue on a topic", () -> ensureQueue("wide")),
                 refused("receive, compacted", Reason.WRONG_ACK_MODE, () -> poll("prices")),
-                withoutConsumers("receive", () -> poll("wide")),
+                withRoom(SOME_ROOM, "receive", () -> poll("wide")),
+withoutConsumers("receive", () -> poll("wide")),
                 refused("dead letter, too late", Reason.INVALID_FIELD, () -> deadLetter("x", Duration.ofDays(400))),
                 refused(
                         "dead letter, too large",
@@ -170,7 +172,10 @@ class RefusedCallsTest extends SessionFixture {
                 refused("shred", Reason.MASTER_KEY_MISSING, () -> admin.shredTopic("news")),
                 refused("group, missing topic", Reason.TOPIC_NOT_FOUND, () -> alter("new", QUEUE, "news", "missing")),
                 refused("group, compacted topic", Reason.WRONG_ACK_MODE, () -> alter("new", QUEUE, "news", "prices")),
-                refused("conversion", Reason.WRONG_ACK_MODE, () -> alter("log", QUEUE, "wide")),
+                withRoom(SOME_ROOM, "group, too many offsets", () -> alter("new", QUEUE, "news", "wide")),
+refused("filter's scope", Reason.TOPIC_NOT_FOUND, () -> alter("log", GroupSettings.Change.NONE.with(GroupSetting.FILTER, "a = 1"), "missing")),
+refused("seek in all topics", Reason.OFFSET_OUT_OF_RANGE, () -> kim.seekAllTopics("log", new StartPosition.AtOffset(1), false)),
+refused("conversion", Reason.WRONG_ACK_MODE, () -> alter("log", QUEUE, "wide")),
                 withRoom(
                         SOME_ROOM,
                         "seek",

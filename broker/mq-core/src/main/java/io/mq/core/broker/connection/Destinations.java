@@ -142,6 +142,9 @@ public final class Destinations {
             run.begin(group, topic);
             checkGroup(group, settings, run);
         });
+        if (differs(request)) {
+            groups.configurer().requireReplaceable(group);
+        }
     }
 
     /** An existing group keeps its settings. */

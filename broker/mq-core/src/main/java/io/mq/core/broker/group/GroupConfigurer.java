@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -69,23 +70,37 @@ public final class GroupConfigurer {
      * Changes a group's settings, and adds the given topics to the group. The group starts at the oldest message of
      * each added topic.
      *
-     * <p>If a topic does not exist, the call fails and changes nothing. Any other failure may leave only some of the
+     * <p>A refused call changes nothing. Any other failure may leave only some of the
      * topics added. Repeating the call adds the remaining topics.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
+        return alter(group, change, topicNames, false);
+    }
+
+    private CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames, boolean isDryRun) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
         Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
         if (topicNames.isEmpty()) {
-            return apply(group, change, List.of());
+            return apply(group, change, List.of(), isDryRun);
         }
         return shards.caughtUp().thenCompose(done -> {
             List<Topic> topics = topicNames.stream()
                     .distinct()
                     .map(name -> shards.state().requireTopic("topics", name))
                     .toList();
-            return apply(group, change, topics)
-                    .thenCompose(settings -> begin(group, topics).thenApply(begun -> settings));
+            return apply(group, change, topics, isDryRun)
+                    .thenCompose(settings -> begin(group, isDryRun ? List.of() : topics).thenApply(begun -> settings));
         });
+    }
+
+    /** Fails as {@link #alter} would, but stores nothing. */
+    public CompletableFuture<GroupSettings> validate(String group, GroupSettings.Change change, List<String> topicNames) {
+        return alter(group, change, topicNames, true);
+    }
+
+    /** Throws if the group could not be created again after its deletion. */
+    public void requireReplaceable(String group) {
+        limiter.requireCapacityToReplace(group);
     }
 
     /** Stops the deliveries to an existing group, for a duration or until {@link #resume}. */
@@ -99,7 +114,7 @@ public final class GroupConfigurer {
     }
 
     private CompletableFuture<Void> setPause(String group, Optional<GroupPause> pause) {
-        CompletableFuture<GroupSettings> stored = configure(group, (before, exists) -> {
+        CompletableFuture<GroupSettings> stored = configure(group, false, (before, exists) -> {
             if (!exists) {
                 throw Groups.notFound(group);
             }
@@ -125,8 +140,8 @@ public final class GroupConfigurer {
         return begun;
     }
 
-    private CompletableFuture<GroupSettings> apply(String group, GroupSettings.Change change, List<Topic> topics) {
-        return configure(group, (before, exists) -> {
+    private CompletableFuture<GroupSettings> apply(String group, GroupSettings.Change change, List<Topic> topics, boolean isDryRun) {
+        return configure(group, isDryRun, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
@@ -147,20 +162,35 @@ public final class GroupConfigurer {
                 Stream.concat(topics.stream(), converted.stream())
                         .forEach(topic -> CompactionConflicts.requireQueueable(shards, topic));
             }
+            requireRoom(group, after, topics);
             return after;
         });
     }
 
     /**
      * Ensures that the group is a queue group, creating it if necessary. Fails if a log group with this name exists.
+     *
+     * @param toBegin the topics whose first offsets the caller stores next, which must fit as well
      */
-    public CompletableFuture<GroupSettings> requireQueue(String group) {
-        return configure(group, (before, exists) -> {
+    public CompletableFuture<GroupSettings> requireQueue(String group, List<Topic> toBegin) {
+        return configure(group, false, (before, exists) -> {
             if (!before.isQueue() && exists) {
                 throw StateView.logGroup(group);
             }
             subscriptions.kafkaMembers().requireNone(group, "make it a queue group");
+            requireRoom(group, before.asQueue(), toBegin);
             return before.asQueue();
+        });
+    }
+
+    public CompletableFuture<GroupSettings> requireQueue(String group) {
+        return requireQueue(group, List.of());
+    }
+
+    private void requireRoom(String group, GroupSettings settings, List<Topic> topics) {
+        DryRun.check(shards, run -> {
+            run.configure(group, settings);
+            topics.forEach(topic -> run.begin(group, topic));
         });
     }
 
@@ -169,7 +199,7 @@ public final class GroupConfigurer {
     }
 
     private CompletableFuture<GroupSettings> configure(
-            String group, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
+            String group, boolean isDryRun, BiFunction<GroupSettings, Boolean, GroupSettings> change) {
         limiter.requireValidName(group);
         Shard catalog = shards.catalog();
         // Read the group's offsets (hasOffsetsOrMembers) first and its settings second. The order matters if another
@@ -180,18 +210,19 @@ public final class GroupConfigurer {
                 .thenCompose(
                         hasOffsetsOrMembers -> shards.caughtUp(List.of(catalog)).thenApply(done -> hasOffsetsOrMembers))
                 .thenCompose(hasOffsetsOrMembers -> {
-                    limiter.requireCapacityFor(group);
                     Optional<GroupSettings> before = catalog.state().groups().settings(group);
                     GroupSettings after = change.apply(
                             before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
+                    // This check comes last, because it may evict an idle group.
+                    limiter.requireCapacityFor(group);
                     boolean isTagged = catalog.hasLevel(FeatureLevels.RELEASE_0_6);
-                    return before.equals(Optional.of(after))
+                    return isDryRun || before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()
                                     .submit(new ConfigureGroupCommand(group, before, after, clock.millis(), isTagged))
                                     .thenCompose(isDone -> isDone
                                             ? CompletableFuture.completedFuture(after)
-                                            : configure(group, change));
+                                            : configure(group, false, change));
                 });
     }
 

@@ -85,7 +85,17 @@ public final class GroupLimiter {
         if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
             return;
         }
-        Set<String> groups = state.groups();
+        requireCapacityBeside(state.groups());
+    }
+
+    /** The groups can exceed the limit after it was lowered, so deleting one does not always make room for another. */
+    void requireCapacityToReplace(String group) {
+        Set<String> others = state.groups();
+        others.remove(group);
+        requireCapacityBeside(others);
+    }
+
+    private void requireCapacityBeside(Set<String> groups) {
         int surplus = groups.size() + 1 - limits.groupsMax();
         if (surplus > 0 && !evictIdle(groups, surplus)) {
             // Mark the error as retryable. Space can free up at any time, because a group that has never committed can

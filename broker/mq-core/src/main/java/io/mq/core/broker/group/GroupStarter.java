@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.group.CommitOffsetCommand;
@@ -68,6 +69,8 @@ public final class GroupStarter implements GroupStarts {
                 .thenApplyAsync(done -> find(offsets), context::execute)
                 .thenCompose(found -> {
                     onStored.accept(partitionsExcept(topic, found.keySet()));
+                    // With only some of its offsets, a group would read the other partitions from their start.
+                    DryRun.check(shards, run -> run.begin(group, topic));
                     return store(group, topic, found, onStored);
                 });
     }

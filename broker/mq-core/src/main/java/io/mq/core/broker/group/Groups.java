@@ -214,9 +214,9 @@ public final class Groups {
      */
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {
         requireValidName(request.group());
-        limiter.requireCapacityFor(request.group());
         if (!request.isDryRun()) {
             kafka.members().requireNone(request.group(), "seek the group");
+            limiter.requireCapacityFor(request.group());
         }
         return seeker.seek(request);
     }
