@@ -166,7 +166,9 @@ final class QueueShards implements QueueHost {
         }
         GroupConfigurer.requireDeadLetterName(topic);
         CompactionConflicts.requireQueueable(shards, topic);
-        return configurer.requireQueue(group, List.of(topic)).thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
+        return configurer
+                .requireQueue(group, List.of(topic))
+                .thenCompose(settings -> starter.begin(group, topic, start, stored -> {}));
     }
 
     @Override

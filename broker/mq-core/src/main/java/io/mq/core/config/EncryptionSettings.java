@@ -29,7 +29,7 @@ public final class EncryptionSettings {
             "32MiB",
             0,
             SettingGroup.GIB,
-            "The rate of background encryption for messages that were stored before a master key was set. At least one segment is encrypted at a time. 0 leaves these messages unencrypted.");
+            "The rate of background encryption for messages that were stored before a master key was set. At least one segment is encrypted at a time. 0 leaves these messages unencrypted, except for those that must be uploaded to tiered storage.");
 
     private EncryptionSettings() {}
 }

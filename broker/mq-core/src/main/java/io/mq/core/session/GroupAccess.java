@@ -130,7 +130,12 @@ final class GroupAccess {
             return altered.thenCompose(result -> removeScope(group).thenApply(removed -> result));
         }
         return broker.caughtUp()
-                .thenCompose(upToDate -> requireAlterable(group, change) ? broker.groups().configurer().validate(group, change, addedTopics).thenCompose(valid -> putScope(group, own)) : done())
+                .thenCompose(upToDate -> requireAlterable(group, change)
+                        ? broker.groups()
+                                .configurer()
+                                .validate(group, change, addedTopics)
+                                .thenCompose(valid -> putScope(group, own))
+                        : done())
                 .thenCompose(stored -> withinScope.get());
     }
 

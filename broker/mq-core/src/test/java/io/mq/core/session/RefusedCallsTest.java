@@ -114,7 +114,7 @@ class RefusedCallsTest extends SessionFixture {
                         withRoom(SOME_ROOM, "metadata", () -> move(kind, "wide", "")),
                         withoutConsumers("consumers", () -> move(kind, "wide", "")),
                         limited("groups-max", 2, Reason.LIMIT_REACHED, () -> move(kind, "wide", "")),
-limited("name-chars-max", 16, Reason.INVALID_NAME, () -> move(kind, "wide", ""))));
+                        limited("name-chars-max", 16, Reason.INVALID_NAME, () -> move(kind, "wide", ""))));
     }
 
     @Test
@@ -156,7 +156,7 @@ limited("name-chars-max", 16, Reason.INVALID_NAME, () -> move(kind, "wide", ""))
                 withRoom(SOME_ROOM, "queue on a topic", () -> ensureQueue("wide")),
                 refused("receive, compacted", Reason.WRONG_ACK_MODE, () -> poll("prices")),
                 withRoom(SOME_ROOM, "receive", () -> poll("wide")),
-withoutConsumers("receive", () -> poll("wide")),
+                withoutConsumers("receive", () -> poll("wide")),
                 refused("dead letter, too late", Reason.INVALID_FIELD, () -> deadLetter("x", Duration.ofDays(400))),
                 refused(
                         "dead letter, too large",
@@ -173,9 +173,15 @@ withoutConsumers("receive", () -> poll("wide")),
                 refused("group, missing topic", Reason.TOPIC_NOT_FOUND, () -> alter("new", QUEUE, "news", "missing")),
                 refused("group, compacted topic", Reason.WRONG_ACK_MODE, () -> alter("new", QUEUE, "news", "prices")),
                 withRoom(SOME_ROOM, "group, too many offsets", () -> alter("new", QUEUE, "news", "wide")),
-refused("filter's scope", Reason.TOPIC_NOT_FOUND, () -> alter("log", GroupSettings.Change.NONE.with(GroupSetting.FILTER, "a = 1"), "missing")),
-refused("seek in all topics", Reason.OFFSET_OUT_OF_RANGE, () -> kim.seekAllTopics("log", new StartPosition.AtOffset(1), false)),
-refused("conversion", Reason.WRONG_ACK_MODE, () -> alter("log", QUEUE, "wide")),
+                refused(
+                        "filter's scope",
+                        Reason.TOPIC_NOT_FOUND,
+                        () -> alter("log", GroupSettings.Change.NONE.with(GroupSetting.FILTER, "a = 1"), "missing")),
+                refused(
+                        "seek in all topics",
+                        Reason.OFFSET_OUT_OF_RANGE,
+                        () -> kim.seekAllTopics("log", new StartPosition.AtOffset(1), false)),
+                refused("conversion", Reason.WRONG_ACK_MODE, () -> alter("log", QUEUE, "wide")),
                 withRoom(
                         SOME_ROOM,
                         "seek",

@@ -1,7 +1,7 @@
 package io.mq.core.broker.group;
 
-import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.compaction.CompactionConflicts;
+import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.FeatureLevels;
@@ -77,7 +77,8 @@ public final class GroupConfigurer {
         return alter(group, change, topicNames, false);
     }
 
-    private CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames, boolean isDryRun) {
+    private CompletableFuture<GroupSettings> alter(
+            String group, GroupSettings.Change change, List<String> topicNames, boolean isDryRun) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
         Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
         if (topicNames.isEmpty()) {
@@ -89,12 +90,14 @@ public final class GroupConfigurer {
                     .map(name -> shards.state().requireTopic("topics", name))
                     .toList();
             return apply(group, change, topics, isDryRun)
-                    .thenCompose(settings -> begin(group, isDryRun ? List.of() : topics).thenApply(begun -> settings));
+                    .thenCompose(settings ->
+                            begin(group, isDryRun ? List.of() : topics).thenApply(begun -> settings));
         });
     }
 
     /** Fails as {@link #alter} would, but stores nothing. */
-    public CompletableFuture<GroupSettings> validate(String group, GroupSettings.Change change, List<String> topicNames) {
+    public CompletableFuture<GroupSettings> validate(
+            String group, GroupSettings.Change change, List<String> topicNames) {
         return alter(group, change, topicNames, true);
     }
 
@@ -140,7 +143,8 @@ public final class GroupConfigurer {
         return begun;
     }
 
-    private CompletableFuture<GroupSettings> apply(String group, GroupSettings.Change change, List<Topic> topics, boolean isDryRun) {
+    private CompletableFuture<GroupSettings> apply(
+            String group, GroupSettings.Change change, List<Topic> topics, boolean isDryRun) {
         return configure(group, isDryRun, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
             if (before.isQueue() && !after.isQueue()) {

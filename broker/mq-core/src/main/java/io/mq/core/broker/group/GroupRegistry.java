@@ -10,10 +10,12 @@ import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.task.BackgroundTask;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +30,7 @@ public final class GroupRegistry {
     private final Shards shards;
     private final InstantSource clock;
     private final BackgroundTask progress;
+    private final BackgroundTask sweeping;
     private final CatalogReconciler<Command<Boolean>> reconciler;
 
     /** The records of the groups that had no offsets during the previous sweep. Accessed only by {@link #sweep}. */
@@ -37,6 +40,7 @@ public final class GroupRegistry {
         this.shards = shards;
         this.clock = clock;
         this.progress = shards.tasks().add("the records of groups cannot be updated");
+        this.sweeping = shards.tasks().add("the records of deleted groups cannot be removed");
         this.reconciler = new CatalogReconciler<>(shards, progress, this::missedCommands, this::submit);
     }
 
@@ -86,8 +90,15 @@ public final class GroupRegistry {
                 .all()
                 .filter(group -> canSweep && !shards.state().hasGroup(group.name()))
                 .collect(Collectors.toSet());
-        empty.stream().filter(emptyBefore::contains).forEach(group -> submit(catalog, deletion(group)));
+        empty.stream()
+                .filter(emptyBefore::contains)
+                .forEach(group -> sweeping.start(
+                        "group '" + group.name() + "'", () -> catalog.journal().submit(deletion(group))));
         emptyBefore = empty;
+    }
+
+    public void sweepOn(ScheduledExecutorService scheduler, Duration interval) {
+        sweeping.repeat(scheduler, interval, this::sweep);
     }
 
     private static Command<Boolean> deletion(GroupRecord group) {

@@ -204,7 +204,7 @@ public final class BrokerMaintenance {
         repeat(scheduler, "queue maintenance", QUEUE_TICK, queues.maintenance()::step);
         repeat(scheduler, "check of queue consumers", QUEUE_TICK, queues.dispatchers()::review);
         expiryTask.repeat(scheduler, schedule.retentionInterval, this::expireProducers);
-        repeat(scheduler, "group cleanup", MINUTE, registry::sweep);
+        registry.sweepOn(scheduler, MINUTE);
         repeat(scheduler, "feature level check", SECOND, levels::step);
         repeat(scheduler, "encryption check", TICK, encryption::step);
         repeat(scheduler, "check of paused groups", TICK, subscriptions::reviewPauses);
