@@ -13,7 +13,7 @@ class OperationCoverageTest {
     private static final String MISSING = "PEEK FETCH_RAW COMMIT_OFFSET DESCRIBE_NODE HISTORY EVENTS PING PING_STREAM";
 
     /** Commands do the same through other operations. */
-    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH ACCEPT_GAPS";
+    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH";
 
     /** The parts of transactions and of Jakarta Messaging that applications call. */
     private static final String ONLY_FOR_APPLICATIONS = """
@@ -44,6 +44,7 @@ class OperationCoverageTest {
             group alter: ALTER_GROUP
             group pause: PAUSE_GROUP
             group prune: PRUNE_GROUPS
+            topic accept-gaps: ACCEPT_GAPS
             group resume: RESUME_GROUP
             group delete: DELETE_GROUP
             group seek: SEEK

@@ -19,6 +19,7 @@ import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.PauseConsumerGroupRequest;
+import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.PurgeConsumerGroupRequest;
 import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.ResumeConsumerGroupRequest;
@@ -329,5 +330,21 @@ public final class Admin {
                 DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteConsumerGroupMethod(), request)
                 .thenApply(response -> null);
+    }
+
+    /**
+     * Deletes the idle groups that the caller may delete, and returns them by name, with those that are protected. A call
+     * that fails may have deleted some of them.
+     */
+    public CompletableFuture<List<IdleGroup>> pruneGroups(PruneOptions options) {
+        PruneConsumerGroupsRequest request = PruneConsumerGroupsRequest.newBuilder()
+                .setIdle(Times.toProto(options.idle()))
+                .setPrefix(options.prefix())
+                .setForce(options.force())
+                .setDryRun(options.dryRun())
+                .build();
+        return Unary.call(connection, MessageQueueServiceGrpc.getPruneConsumerGroupsMethod(), request)
+                .thenApply(response ->
+                        response.getGroupsList().stream().map(IdleGroup::of).toList());
     }
 }

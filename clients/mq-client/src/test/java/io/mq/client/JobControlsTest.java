@@ -10,6 +10,7 @@ import io.mq.core.message.DeduplicationId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -187,7 +188,7 @@ class JobControlsTest extends WithRealBroker {
         commit(messages[7]);
         producer.send(Message.of("plain")).join();
         MemoryAccount metadata = broker.core().memory().account(Share.METADATA);
-        metadata.charge(2 * metadata.limit());
+        metadata.charge(metadata.limit() / 8 * 7);
 
         assertThat(sendAll(producer, 20, i -> messages[i]))
                 .filteredOn(each -> !each.duplicate())
@@ -237,5 +238,21 @@ class JobControlsTest extends WithRealBroker {
         admin.resumeGroup(GROUP).join();
 
         eventually(() -> assertThat(deliveries).containsExactly("urgent#1", "ordinary#1"));
+    }
+
+    @Test
+    void groupWithSettingsIsPrunedOnlyByForce() {
+        Admin admin = client.admin();
+        admin.alterGroup("old", GroupSettings.NONE.withFilter("a = 'b'")).join();
+        PruneOptions options = PruneOptions.idleFor(Duration.ZERO).withPrefix("old");
+
+        assertThat(admin.pruneGroups(options).join())
+                .map(IdleGroup::keptBecause)
+                .containsExactly(Optional.of("settings"));
+        assertThat(admin.pruneGroups(options.withForce().withDryRun()).join()).hasSize(1);
+        assertThat(admin.pruneGroups(options.withForce()).join())
+                .map(IdleGroup::name)
+                .containsExactly("old");
+        assertThat(admin.pruneGroups(options).join()).isEmpty();
     }
 }

@@ -182,8 +182,16 @@ public record TopicCommand(CliInvocation call) {
                                 topic.object("config").text("cleanupPolicy").startsWith("compact")
                                         ? List.of("The topic is compacted, so its message count is an upper bound.")
                                         : List.of())
+                        .lines(topic.objects("absentGroups").stream()
+                                .map(TopicCommand::absenceLine)
+                                .toList())
                         .fields(settingsOf(topic))
                         .table(topic.objects("partitions"), "partition", "startOffset", "endOffset", "bytes"));
+    }
+
+    private static String absenceLine(Json absent) {
+        return "Group '%s' has no consumer, and keeps %s from being deleted."
+                .formatted(absent.text("group"), Units.count(absent.number("messages"), "message"));
     }
 
     /** Returns each effective value with its source. An older node reports only the topic's own values. */
@@ -298,6 +306,32 @@ public record TopicCommand(CliInvocation call) {
                 .with("beforeOffset", before.offset().orElse(null))
                 .with("beforeTime", before.time().orElse(null));
         purge.run(call, Route.of("topics", name, "trim"), request, "topic '" + name + "'");
+    }
+
+    @Command(
+            name = "accept-gaps",
+            description =
+                    "Let readers pass the offsets that a compacted topic has lost. Older values of the lost keys may reappear.")
+    void acceptGaps(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Option(names = "--dry-run", description = "List the gaps without accepting them.") boolean isDryRun) {
+        Route route = Route.of("topics", name, "accept-gaps");
+        Json preview = call.rest().send("POST", route, Json.of("dryRun", true));
+        if (preview.objects("gaps").isEmpty()) {
+            call.done(preview, "Topic '" + name + "' has no gaps to accept.");
+            return;
+        }
+        String what = "%s in topic '%s' (keys may be missing, and older or deleted values may reappear)"
+                .formatted(Units.count(preview.objects("gaps").size(), "gap"), name);
+        if (!isDryRun) {
+            call.confirm("Accept " + what);
+        }
+        Json result = isDryRun ? preview : call.rest().send("POST", route, Json.empty());
+        call.show(result, report -> {
+            report.table(result.objects("gaps"), "partition", "startOffset", "endOffset");
+            call.shell().out().flush();
+            call.shell().printStatus((isDryRun ? "Would accept " : "Accepted ") + what + ".");
+        });
     }
 
     @Command(
