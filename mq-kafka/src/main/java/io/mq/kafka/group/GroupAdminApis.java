@@ -248,7 +248,8 @@ final class GroupAdminApis {
                                 group,
                                 () -> requests.broker()
                                         .caughtUp()
-                                        .thenRun(() -> requireDeletable(group)).thenCompose(done -> coordinator
+                                        .thenRun(() -> requireDeletable(group))
+                                        .thenCompose(done -> coordinator
                                                 .service()
                                                 .deleteGroups(
                                                         call.context(), List.of(group), BufferSupplier.NO_CACHING))
@@ -260,10 +261,14 @@ final class GroupAdminApis {
     }
 
     /** Refuses before the coordinator has deleted its part of the group. */
-private void requireDeletable(String group) { groups.requireLogGroup(group);
-if (groups.hasOwnMembers(group)) { throw Errors.NON_EMPTY_GROUP.exception(); } }
+    private void requireDeletable(String group) {
+        groups.requireLogGroup(group);
+        if (groups.hasOwnMembers(group)) {
+            throw Errors.NON_EMPTY_GROUP.exception();
+        }
+    }
 
-private CompletableFuture<Boolean> deleteOffsets(String group, short coordinatorError) {
+    private CompletableFuture<Boolean> deleteOffsets(String group, short coordinatorError) {
         groups.requireLogGroup(group);
         Errors error = Errors.forCode(coordinatorError);
         if (error != Errors.NONE && error != Errors.GROUP_ID_NOT_FOUND) {
