@@ -34,6 +34,7 @@ import picocli.CommandLine.Option;
             "Print a node's memory every minute while gRPC, Kafka and REST clients come and go.",
             "Each client publishes and consumes. It then closes cleanly, closes its socket, resets it, or falls silent.",
             "Sizes are in MiB. 'old' is the used part of the old generation, and 'live' the heap after a full GC.",
+            "The serial collector may leave dead space in 'live', up to a twentieth of the old generation.",
             "The columns from 'heap' on are committed memory, from Native Memory Tracking.",
             "With --jar, measures that build instead of this one. Needs Linux. Exits with 1 if a client failed."
         },
