@@ -279,7 +279,7 @@ final class RestoreLoss {
             gaps.forEach(context.out()::println);
             context.out()
                     .printf(
-                            "Reading these offsets fails, so seek groups past them. The list is also in %s.%n%n",
+                            "Reading these offsets fails, so seek groups past them, or run 'mq topic accept-gaps' for a compacted topic. The list is also in %s.%n%n",
                             context.root().resolve(REPORT));
         }
     }

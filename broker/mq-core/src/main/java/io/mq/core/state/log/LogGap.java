@@ -40,7 +40,9 @@ public record LogGap(PartitionId partition, long start, long end) {
         // A gap that has grown must be accepted again.
         numbers.entrySet()
                 .removeIf(row -> row.getKey().startsWith(ACCEPTED_PREFIX)
-                        && !gaps.contains(parse(row.getKey(), row.getValue())));
+                        && !row.getValue()
+                                .equals(numbers.get(
+                                        parse(row.getKey(), row.getValue()).rowName(PREFIX))));
     }
 
     public String acceptanceRow() {

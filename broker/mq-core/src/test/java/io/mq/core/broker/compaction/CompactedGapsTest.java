@@ -60,10 +60,10 @@ class CompactedGapsTest {
                 .join();
     }
 
-    private void recoverWith(LogGap gap) throws IOException {
+    private void recoverWith(LogGap... gaps) throws IOException {
         fixture.restartWith(image -> {
             Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-            LogGap.replaceAll(numbers, List.of(gap));
+            LogGap.replaceAll(numbers, List.of(gaps));
             return image.with(FeatureLevel.NUMBERS, numbers);
         });
     }
@@ -95,6 +95,16 @@ class CompactedGapsTest {
         assertThat(firstFrom(1)).isEqualTo(2);
 
         recoverWith(new LogGap(GAP.partition(), 1, 3));
+        assertThat(gaps().problems()).hasSize(1);
+    }
+
+    @Test
+    void gapThatARestoreExtendsMustBeAcceptedAgain() throws IOException {
+        gaps().accept("t", false).join();
+
+        // A restore adds its gaps to those of the snapshot.
+        recoverWith(GAP, new LogGap(GAP.partition(), 1, 3));
+
         assertThat(gaps().problems()).hasSize(1);
     }
 
