@@ -26,7 +26,7 @@ final class RestValues {
      * ahead, or on the wording of a message.
      */
     private static final Pattern NOT_STORED =
-            Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems)|state");
+            Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems|absentGroups)|state");
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 250;
