@@ -10,6 +10,7 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.state.StateView;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Why a group is neither evicted, expired nor pruned, however long it is idle. */
@@ -49,7 +50,10 @@ public enum GroupProtection {
         if (state.topicsOf(group).stream().anyMatch(topic -> keepsMessagesFor(topic, settings.isQueue()))) {
             return Optional.of(HOLDS_MESSAGES);
         }
-        if (backlogs(state, group).anyMatch(backlog -> hasMessages(state, backlog))) {
+        if (settings.isQueue()
+                && state.topicsOf(group).stream()
+                        .anyMatch(topic -> IntStream.range(0, topic.partitions())
+                                .anyMatch(partition -> hasMessages(state, group, topic, partition)))) {
             return Optional.of(UNSETTLED_MESSAGES);
         }
         return settings.equals(GroupSettings.DEFAULTS) || settings.equals(QUEUE_DEFAULTS)
@@ -76,10 +80,14 @@ public enum GroupProtection {
                 : Stream.empty();
     }
 
-    private static boolean hasMessages(StateView state, Backlog backlog) {
-        return state.log(backlog.id().partition())
-                        .filter(log -> Math.max(log.start(), backlog.firstUnsettled()) < log.end())
+    private static boolean hasMessages(StateView state, String group, Topic topic, int partition) {
+        // The group may have no offset yet in an added partition, and will read it from the start.
+        Optional<Backlog> backlog = state.backlog(group, topic, partition);
+        long firstUnsettled = backlog.map(Backlog::firstUnsettled).orElse(0L);
+        return state.log(topic.partition(partition))
+                        .filter(log -> Math.max(log.start(), firstUnsettled) < log.end())
                         .isPresent()
-                || Stream.of(Status.values()).anyMatch(status -> backlog.count(status) > 0);
+                || backlog.filter(found -> Stream.of(Status.values()).anyMatch(status -> found.count(status) > 0))
+                        .isPresent();
     }
 }

@@ -125,8 +125,7 @@ public final class IdleGroups {
 
     private boolean isInUse(String group) {
         return limiter.mayHaveMembers(group)
-                || (state.settings(group).isQueue()
-                        && !dispatchers.members(group).isEmpty())
+                || (state.settings(group).isQueue() && dispatchers.hasConsumers(group))
                 || GroupProtection.backlogs(state, group).anyMatch(backlog -> backlog.count(Status.LEASED) > 0);
     }
 
@@ -191,7 +190,9 @@ public final class IdleGroups {
     }
 
     private void requireCoordinator(String group) {
-        if (!activity.hasCoordinated(shards.coordinatorShard(group), Duration.ZERO)) {
+        // A shard that is installing a Raft snapshot has no feature level, and lacks the offsets that protect a group.
+        if (!activity.hasCoordinated(shards.coordinatorShard(group), Duration.ZERO)
+                || !shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
             throw BrokerException.notLeading("the coordinator of some groups is changing; retry");
         }
     }

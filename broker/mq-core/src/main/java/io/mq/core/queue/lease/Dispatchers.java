@@ -169,13 +169,20 @@ public final class Dispatchers {
         all().forEach(served -> served.dispatcher.end(member -> true, reason));
     }
 
-    public Stream<Membership> streams(String group) {
+    private Stream<Member> membersOf(String group) {
         return byTopic.values().stream()
                 .map(groups -> groups.get(group))
                 .filter(Objects::nonNull)
-                .flatMap(served -> served.members.stream())
-                .filter(Membership.class::isInstance)
-                .map(Membership.class::cast);
+                .flatMap(served -> served.members.stream());
+    }
+
+    /** Returns whether a group has a stream or a waiting receive call on this node. */
+    public boolean hasConsumers(String group) {
+        return membersOf(group).anyMatch(member -> !(member instanceof Poll poll && poll.isAnswered()));
+    }
+
+    public Stream<Membership> streams(String group) {
+        return membersOf(group).filter(Membership.class::isInstance).map(Membership.class::cast);
     }
 
     public List<MemberDescription> members(String group) {

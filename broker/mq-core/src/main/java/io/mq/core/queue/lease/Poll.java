@@ -49,6 +49,11 @@ public final class Poll extends Member {
         this.endNanos = context.nanoTime() + wait.toNanos();
     }
 
+    /** Thread-safe. */
+    boolean isAnswered() {
+        return answer.isDone();
+    }
+
     private long overdueNanos() {
         return context.nanoTime() - endNanos;
     }

@@ -2,12 +2,17 @@ package io.mq.core.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.metadata.FullShare;
+import io.mq.core.broker.transaction.RequestId;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.config.RetentionSettings;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.memory.Share;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
@@ -25,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class IdleGroupsTest {
 
+    private static final Duration SOON = Duration.ofMinutes(1);
     private static final Duration WEEK = Duration.ofDays(7);
     private static final TopicConfig DELETE_SETTLED = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
 
@@ -197,6 +204,55 @@ class IdleGroupsTest {
                         new IdleGroup("holding", WEEK, "holds_messages"),
                         new IdleGroup("working", WEEK, "unsettled_messages"));
         assertThat(prune(WEEK, true, false)).hasSize(3).noneMatch(IdleGroup::isKept);
+        assertThat(groups().names()).isEmpty();
+    }
+
+    @Test
+    void unreadMessageInAnAddedPartitionProtectsAQueueGroup() {
+        poll("g", "t");
+        fixture.broker().topics().alter("t", 2, TopicConfig.DEFAULTS).join();
+        // The group cannot store an offset in the new partition.
+        FullShare.leave(fixture.broker().memory().account(Share.METADATA), -1_000_000);
+        fixture.publish("t", 1, "m");
+        serveFor(WEEK);
+
+        assertThat(prune(WEEK, false, false)).containsExactly(new IdleGroup("g", WEEK, "unsettled_messages"));
+    }
+
+    @Test
+    void waitingReceiveKeepsItsGroup() {
+        var received = fixture.broker()
+                .queues()
+                .receive(new WorkRequest("t", "g", "", "test", Optional.empty()), 1, Duration.ofSeconds(20));
+        await().atMost(SOON).until(() -> fixture.broker().queues().dispatchers().count() == 1);
+
+        assertThat(prune(Duration.ZERO, true, false)).isEmpty();
+
+        received.cancel(false);
+        await().atMost(SOON).until(() -> prune(Duration.ZERO, true, false).size() == 1);
+    }
+
+    @Test
+    void preparedTransactionKeepsItsGroupUntilAWholePeriodAfterTheDecision() throws IOException {
+        fixture.publish("t", "m");
+        commit("g");
+        TransactionRequest.Offset offset =
+                new TransactionRequest.Offset("t", "g", 0, 1, OptionalLong.empty(), OptionalLong.empty(), "");
+        TransactionRequest request =
+                new TransactionRequest(Optional.of(new RequestId(1, 1)), List.of(), List.of(), List.of(offset));
+        fixture.broker().transactions().prepare("", "1:ab:cd", request).join();
+        fixture.restart();
+        serveFor(WEEK);
+        assertThat(prune(Duration.ZERO, true, false)).containsExactly(new IdleGroup("g", Duration.ZERO, "transaction"));
+
+        fixture.broker()
+                .transactions()
+                .prepared()
+                .decide("1:ab:cd", true, true, scope -> {})
+                .join();
+        serveFor(Duration.ofDays(6));
+        assertThat(groups().names()).containsExactly("g");
+        serveFor(Duration.ofDays(1));
         assertThat(groups().names()).isEmpty();
     }
 
