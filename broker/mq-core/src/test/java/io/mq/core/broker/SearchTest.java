@@ -247,7 +247,7 @@ class SearchTest {
                 () -> broker.searches().tail(query("", 1, ""), 0, Duration.ofHours(1));
         List<CompletableFuture<Findings>> tails =
                 Stream.generate(tail).limit(128).toList();
-        assertThatThrownBy(tail::get).hasMessageContaining("too many");
+        assertThatThrownBy(tail::get).hasMessageContaining("128 running tails");
 
         broker.drain();
 

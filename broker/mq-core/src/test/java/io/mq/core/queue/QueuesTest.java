@@ -281,10 +281,11 @@ class QueuesTest extends QueueFixture {
                 && !statistics().pauses().isEmpty());
 
         assertThat(statistics().stateBytes()).isLessThan(512 << 10);
-        assertThat(fixture.broker().status().health().problems())
-                .singleElement()
-                .asString()
-                .contains("mq.queues.state-bytes-max");
+        await().untilAsserted(
+                        () -> assertThat(fixture.broker().status().health().problems())
+                                .singleElement()
+                                .asString()
+                                .contains("mq.queues.state-bytes-max"));
         held.forEach(messages -> settle(messages, Action.ACK));
         await().until(() -> !receive(1).isEmpty());
     }

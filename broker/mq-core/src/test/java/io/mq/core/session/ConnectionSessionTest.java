@@ -15,6 +15,7 @@ import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.connection.ConnectionRecords;
+import io.mq.core.state.group.IdleTimes;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -229,7 +230,10 @@ class ConnectionSessionTest extends SessionFixture {
 
         StateImage image = fixture.store().load();
         assertThat(image.rows(ConnectionRecords.CLAIMS)).isEmpty();
+        // The idle times of the queues that existed at the last periodic review stay until the next one.
+        assertThat(image.rows(IdleTimes.TABLE)).hasSizeLessThanOrEqualTo(200);
         assertThat(StateTables.ALL)
+                .filteredOn(table -> !table.equals(IdleTimes.TABLE))
                 .allSatisfy(table -> assertThat(image.rows(table)).hasSizeLessThan(10));
         try (Stream<Path> files = Files.walk(fixture.root())) {
             assertThat(files).hasSizeLessThan(40);
