@@ -110,6 +110,14 @@ final class DerbyDatabase implements Closeable {
         }
     }
 
+    /** Returns whether the disk has room for a copy of all tables, and as much again for sorting their indexes. */
+    boolean hasRoomForRebuild() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("seg0"))) {
+            long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+            return directory.toFile().getUsableSpace() > 2 * bytes;
+        }
+    }
+
     /** The body of a transaction. It must not commit or roll back the connection. */
     @FunctionalInterface
     interface Transaction<T> {

@@ -42,6 +42,10 @@ final class TableRebuilder {
     /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
     private void review(DerbyDatabase database, String table, int schemaSince, long deleted) {
         try {
+            // A failed rebuild would keep the disk full until the next checkpoint.
+            if (!database.hasRoomForRebuild()) {
+                return;
+            }
             // The table does not exist yet if all its rows were deleted before their first checkpoint.
             if (database.transact(connection ->
                     Schema.version(connection) >= schemaSince && tryRebuild(connection, table, deleted))) {

@@ -13,6 +13,7 @@ import io.mq.core.state.table.TableDelta;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,7 +35,9 @@ final class ChildProcess {
         /** Halts after a save has returned. */
         SAVE,
         /** Halts during a save, after everything except the offsets has been sent to Derby. */
-        SAVE_HALF
+        SAVE_HALF,
+        /** Keeps rebuilding the table of offsets, and halts the given number of milliseconds after the first rebuild. */
+        REBUILD
     }
 
     /** Runs a process in its own working directory, and waits for it to exit. */
@@ -65,7 +68,7 @@ final class ChildProcess {
         }
     }
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, SQLException {
         Path directory = Path.of(args[1]);
         switch (Act.valueOf(args[0])) {
             case OPEN -> {
@@ -74,8 +77,20 @@ final class ChildProcess {
             }
             case SAVE -> save(directory, everything(1));
             case SAVE_HALF -> save(directory, endingTheProcess(everything(2)));
+            case REBUILD -> rebuild(directory, Integer.parseInt(args[2]));
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    private static void rebuild(Path directory, int millis) throws IOException, SQLException {
+        DerbyDatabase database = DerbyDatabase.open(directory.resolve(DerbyCheckpointStore.DATABASE));
+        StateDelta delta = TableRebuilderTest.causingRebuild(1);
+        TableRebuilder rebuilder = new TableRebuilder();
+        rebuilder.afterSave(database, delta);
+        haltAfter(millis);
+        while (true) {
+            rebuilder.afterSave(database, delta);
+        }
     }
 
     private static void save(Path directory, StateDelta delta) throws IOException {

@@ -90,6 +90,18 @@ class DerbyCrashTest {
     }
 
     @Test
+    void rowsSurviveProcessKillDuringTableRebuild() throws Exception {
+        saveOne();
+
+        Seeds.forEach(1, random -> {
+            ChildProcess.run(Act.REBUILD, directory, working, random.nextInt(500));
+
+            assertThat(DerbyInspection.read(directory)).contains(LogPosition.of(1));
+            assertHoldsTheFirstSave();
+        });
+    }
+
+    @Test
     void storeOpensAfterProcessKillDuringCreation() throws Exception {
         Seeds.forEach(4, random -> {
             directory = Files.createTempDirectory(temporary, "round").resolve("checkpoint");

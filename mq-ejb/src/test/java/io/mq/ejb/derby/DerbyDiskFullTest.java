@@ -103,6 +103,24 @@ class DerbyDiskFullTest {
     }
 
     @Test
+    void tableRebuildDoesNotTakeTheLastFreeSpace() throws IOException {
+        try (CheckpointStore store = new TemplateCheckpointStore(disk)) {
+            store.save(large.delta());
+        }
+        try (DerbyDatabase database = new DerbyDatabase(disk.resolve(DerbyCheckpointStore.DATABASE))) {
+            fillExcept(1_500_000);
+
+            new TableRebuilder().afterSave(database, TableRebuilderTest.causingRebuild(1));
+
+            assertThat(disk.toFile().getUsableSpace()).isGreaterThan(1_000_000);
+            free();
+        }
+        try (CheckpointStore store = DerbyCheckpointStore.open(disk)) {
+            assertThat(store.load().equals(large.image())).isTrue();
+        }
+    }
+
+    @Test
     void databaseThatBootedReadOnlyBecomesWritable() throws IOException {
         try (CheckpointStore store = new TemplateCheckpointStore(disk)) {
             store.save(small.delta());

@@ -112,9 +112,12 @@ class LargestCommandsTest {
         return store.load();
     }
 
-    /** Compares without printing the rows, which are megabytes long. */
+    /** Prints only the start of the rows, which can be megabytes long. */
     private static void assertSame(String stage, StateImage found, StateImage expected) {
-        assertThat(StateTables.ALL.stream().filter(table -> !found.rows(table).equals(expected.rows(table))))
+        assertThat(StateTables.ALL.stream()
+                        .filter(table -> !found.rows(table).equals(expected.rows(table)))
+                        .map(table -> "%s: expected %.2000s, found %.2000s"
+                                .formatted(table, expected.rows(table), found.rows(table))))
                 .as("tables that differ between Derby and %s", stage)
                 .isEmpty();
     }

@@ -52,6 +52,11 @@ class TableRebuilderTest {
         }
     }
 
+    /** Returns a delta that makes the store rebuild its offsets. */
+    static StateDelta causingRebuild(long index) {
+        return delta(index, offsets("absent", TableRebuilder.REVIEW_ROWS).keySet(), Map.of());
+    }
+
     private static Map<GroupOffset.Key, GroupOffset> offsets(String group, int count) {
         return IntStream.range(0, count)
                 .mapToObj(partition -> new GroupOffset(group, new PartitionId(1, partition), 1, "", Instant.EPOCH))
