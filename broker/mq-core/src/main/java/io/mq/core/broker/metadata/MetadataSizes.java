@@ -9,8 +9,10 @@ import io.mq.core.state.StateView;
 import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.kafka.AssignedTopics;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Estimates the heap that a node's metadata uses. The sizes come from heap measurements. Thread-safe. */
 public final class MetadataSizes {
@@ -30,6 +32,12 @@ public final class MetadataSizes {
     static final int PRODUCER_BYTES = 200;
     static final int PRODUCER_PARTITION_BYTES = 400;
 
+    /** A producer without sequence numbers is in two more maps, which link it to its topic. */
+    private static final int OPENED_PRODUCER_BYTES = 120;
+
+    /** A map entry with its own copy of a name, without the name's characters. */
+    private static final int NAMED_ENTRY_BYTES = 120;
+
     private final List<ShardState> shards;
     private final StateView state;
 
@@ -48,7 +56,7 @@ public final class MetadataSizes {
                 state.groupSettings().mapToLong(MetadataSizes::of).sum());
         for (ShardState shard : shards) {
             bytes.add(Owner.of(MetadataKind.TOPICS), shard.priorities().heapBytes());
-            bytes.add(Owner.of(MetadataKind.GROUPS), shard.kafkaGroups().heapBytes());
+            bytes.add(Owner.of(MetadataKind.GROUPS), shard.kafkaGroups().heapBytes() + ofGroupTracking(shard));
             bytes.add(Owner.of(MetadataKind.PRODUCERS), (long) shard.producers().size() * PRODUCER_BYTES);
             bytes.add(
                     Owner.of(MetadataKind.TRANSACTORS),
@@ -82,11 +90,22 @@ public final class MetadataSizes {
                 new Owner(MetadataKind.GROUPS, id), shard.offsets().heapBytesOf(id) + ofMissingOffsets(topic, missing));
         Owner producers = new Owner(MetadataKind.PRODUCERS, id);
         bytes.add(producers, (long) shard.producers().sequenceCountOf(id) * PRODUCER_PARTITION_BYTES);
+        bytes.add(producers, (long) shard.producers().openedCountOf(id) * OPENED_PRODUCER_BYTES);
         moveFromKind(producers, shard.producers().countOf(id) * PRODUCER_BYTES, bytes);
         moveFromKind(
                 new Owner(MetadataKind.DEDUPLICATION_IDS, id),
                 (long) shard.deduplicationIds().countOf(id) * DeduplicationIds.ID_HEAP_BYTES,
                 bytes);
+    }
+
+    /** Idle times and assigned topics are never refused, but leave less room for new groups. */
+    private static long ofGroupTracking(ShardState shard) {
+        AssignedTopics assigned = shard.assignedTopics();
+        Stream<String> assignedNames =
+                assigned.groups().flatMap(group -> Stream.concat(Stream.of(group), assigned.topicsOf(group).stream()));
+        return Stream.concat(shard.idleTimes().groups().stream(), assignedNames)
+                .mapToLong(name -> (long) NAMED_ENTRY_BYTES + name.length())
+                .sum();
     }
 
     private static void moveFromKind(Owner topic, long amount, Totals<Owner> bytes) {

@@ -30,15 +30,14 @@ final class ProducerLimiter {
 
     ProducerLimiter(Shards shards, int producersMax, int partitionsMax) {
         this.shards = shards;
-        // The catalog shard also knows the producers that write only to other shards.
+        // The catalog shard also knows the producers that write only to other shards, but after a restart not their
+        // topics.
         this.producers = new Count(
                 "mq.limits.producers-max",
                 "idempotent producers",
                 producersMax,
                 ProducerStates::size,
-                (known, topic) -> Math.min(
-                        known.size(),
-                        states().mapToLong(each -> each.countOf(topic.id())).sum()));
+                (known, topic) -> Math.min(known.size(), Math.max(known.countOf(topic.id()), writersOf(topic))));
         this.sequences = new Count(
                 "mq.limits.producer-partitions-max",
                 "partitions of idempotent producers",
@@ -49,6 +48,11 @@ final class ProducerLimiter {
 
     private Stream<ProducerStates> states() {
         return shards.all().stream().map(shard -> shard.state().producers());
+    }
+
+    private long writersOf(Topic topic) {
+        return states().mapToLong(each -> each.countOf(topic.id()) - each.openedCountOf(topic.id()))
+                .sum();
     }
 
     void requireRoomForProducer(long producerId, Topic topic, Shard shard) {

@@ -12,7 +12,6 @@ import io.mq.core.command.producer.OpenProducerCommand;
 import io.mq.core.command.producer.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.part.CommandHandlers;
@@ -74,10 +73,13 @@ public final class ProducerStates implements StatePart {
     private final TableChanges<ProducerSequences.Key, ProducerSequences> sequenceChanges = new TableChanges<>();
 
     /**
-     * The temporary topic for which a producer was opened, by producer id. It finds the producers that have stored
-     * nothing. No command reads it, so it is not saved: after a restart, such a producer expires in the normal way.
+     * The topic for which a producer was opened, until it stores a batch in this shard. No command reads it, so it is
+     * not saved: after a restart, such a producer belongs to no topic, and expires in the normal way.
      */
-    private final Map<Long, Integer> temporaryTopics = new ConcurrentHashMap<>();
+    private final Map<Long, Integer> openedTopics = new ConcurrentHashMap<>();
+
+    /** The inverse of {@link #openedTopics}. Invariant: no set is empty. */
+    private final Map<Integer, Set<Long>> openedByTopic = new ConcurrentHashMap<>();
 
     public ProducerStates(Catalog catalog, FeatureLevel level) {
         this.catalog = catalog;
@@ -103,13 +105,14 @@ public final class ProducerStates implements StatePart {
         return sequences.hasProducer(producerId);
     }
 
-    /** Returns the producers of a temporary topic. The stream may contain duplicates. */
+    /** Returns the producers of a topic. The stream may contain duplicates. */
     public Stream<Long> producersOf(int topicId) {
-        return Stream.concat(
-                sequences.producersOf(topicId),
-                temporaryTopics.entrySet().stream()
-                        .filter(opened -> opened.getValue() == topicId)
-                        .map(Map.Entry::getKey));
+        return Stream.concat(sequences.producersOf(topicId), openedByTopic.getOrDefault(topicId, Set.of()).stream());
+    }
+
+    /** Returns the number of producers that were opened, but have stored nothing in this shard. */
+    public int openedCountOf(int topicId) {
+        return openedByTopic.getOrDefault(topicId, Set.of()).size();
     }
 
     /** Returns the number of (producer, partition) pairs that have sequence state. */
@@ -121,9 +124,9 @@ public final class ProducerStates implements StatePart {
         return sequences.sizeOf(topicId);
     }
 
-    /** Returns the number of producers that have written to a topic. Each counts for only one of its topics. */
+    /** Returns the number of a topic's producers. Each counts for only one of its topics. */
     public long countOf(int topicId) {
-        return sequences.producerCountOf(topicId);
+        return sequences.producerCountOf(topicId) + openedCountOf(topicId);
     }
 
     /**
@@ -165,12 +168,23 @@ public final class ProducerStates implements StatePart {
     }
 
     private Opened opened(ProducerState producer, int topicId) {
-        if (Claim.isTemporaryName(catalog.require(topicId).name())) {
-            temporaryTopics.put(producer.id(), topicId);
-        } else {
-            temporaryTopics.remove(producer.id());
+        long id = producer.id();
+        forgetOpenedTopic(id);
+        if (!hasSequences(id)) {
+            openedTopics.put(id, topicId);
+            openedByTopic
+                    .computeIfAbsent(topicId, topic -> ConcurrentHashMap.newKeySet(1))
+                    .add(id);
         }
-        return new Opened(producer.epoch(), nextSequences(producer.id(), topicId));
+        return new Opened(producer.epoch(), nextSequences(id, topicId));
+    }
+
+    private void forgetOpenedTopic(long producerId) {
+        Integer topicId = openedTopics.remove(producerId);
+        if (topicId != null) {
+            openedByTopic.computeIfPresent(
+                    topicId, (topic, ids) -> ids.remove(producerId) && ids.isEmpty() ? null : ids);
+        }
     }
 
     /**
@@ -304,6 +318,9 @@ public final class ProducerStates implements StatePart {
         ProducerSequences known = sequences.find(key);
         ProducerSequences more = followsKafkaRules(batch) ? KafkaSequences.with(known, batch) : known.with(batch);
         sequences.put(key, more);
+        if (known.recent().isEmpty()) {
+            forgetOpenedTopic(batch.producerId());
+        }
         sequenceChanges.put(key, more);
     }
 
@@ -320,7 +337,7 @@ public final class ProducerStates implements StatePart {
             ProducerState producer = producers.get(id);
             if (isIdle(producer, idleSince)) {
                 producers.remove(id);
-                temporaryTopics.remove(id);
+                forgetOpenedTopic(id);
                 byUse.remove(producer);
                 changes.remove(id);
                 sequences.removeProducer(id, sequenceChanges::remove);
@@ -333,6 +350,7 @@ public final class ProducerStates implements StatePart {
     @Override
     public void removeTopic(Topic topic) {
         sequences.removeTopic(topic.id(), sequenceChanges::remove);
+        openedByTopic.getOrDefault(topic.id(), Set.of()).forEach(this::forgetOpenedTopic);
     }
 
     @Override
@@ -350,7 +368,8 @@ public final class ProducerStates implements StatePart {
     public void clear() {
         producers.values().forEach(byUse::remove);
         producers.clear();
-        temporaryTopics.clear();
+        openedTopics.clear();
+        openedByTopic.clear();
         sequences.clear();
     }
 }

@@ -9,6 +9,8 @@ import io.mq.batch.Records;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.command.group.TrackIdleGroupsCommand;
+import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
@@ -197,6 +199,35 @@ class MetadataMemoryTest {
 
         assertBystandersAreServed();
         awaitProblem(setting, "topic 'busy'");
+    }
+
+    @Test
+    void producersThatNeverPublishCountForTheirTopic() throws IOException {
+        broker = fixture.set("mq.limits.producers-max", "64").restart();
+        fixture.create("other", 1);
+
+        assertThat(catchThrowable(() -> LongStream.range(100, 200)
+                        .forEach(id -> broker.batchPublisher()
+                                .start(ProducerOpenRequest.of("t", id))
+                                .join())))
+                .hasMessageContaining("mq.limits.producers-max");
+
+        assertBystandersAreServed();
+        awaitProblem("mq.limits.producers-max", "topic 't'");
+    }
+
+    @Test
+    void idleTimesAndAssignedTopicsAreCharged() throws IOException {
+        ShardState state = StateFixture.create().state();
+        MetadataSizes sizes = new MetadataSizes(List.of(state));
+        Owner groups = Owner.of(MetadataKind.GROUPS);
+
+        state.apply(1, new TrackIdleGroupsCommand(0, 1, List.of("g"), List.of()));
+        long idle = sizes.measure().of(groups);
+        state.apply(2, new AssignTopicsCommand("h", List.of("t"), true));
+
+        assertThat(idle).isPositive();
+        assertThat(sizes.measure().of(groups)).isGreaterThan(idle);
     }
 
     /** Leaves 1 MiB, which is quick to fill. */
