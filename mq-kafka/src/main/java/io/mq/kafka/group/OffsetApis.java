@@ -163,7 +163,7 @@ final class OffsetApis {
             Call call, Coordinator coordinator, Commit commit) {
         String group = commit.probe.groupId();
         if (!commit.isMember()) {
-            groups.members().admitEmpty(group);
+            groups.admitEmpty(group);
         }
         return coordinator
                 .validate(call.context(), commit.probe)

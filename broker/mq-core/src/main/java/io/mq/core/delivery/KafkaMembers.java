@@ -148,6 +148,21 @@ public final class KafkaMembers {
         }
     }
 
+    /**
+     * Refuses a group without stored offsets while the empty groups take most of the room that consumers have left. A flood of
+     * throwaway groups then slows down only itself. Commits from outside make groups fastest, so they are refused first.
+     */
+    public synchronized void requireRoomForNewGroup(String name, boolean isJoin) {
+        int headroomPerGroup = GROUP_BYTES / (isJoin ? 7 : 3);
+        boolean mayBeShort = memory.used() + (long) groups.size() * headroomPerGroup > ReaderMemory.limit(memory);
+        if (mayBeShort && !groups.containsKey(name)) {
+            long empty = groups.values().stream()
+                    .filter(group -> group.members.isEmpty())
+                    .count();
+            ReaderMemory.requireBytes(memory, empty * headroomPerGroup);
+        }
+    }
+
     /** Charges for a group that the coordinator creates for a commit from outside, or throws like {@link #admit}. */
     public synchronized void admitEmpty(String name) {
         if (!groups.containsKey(name)) {

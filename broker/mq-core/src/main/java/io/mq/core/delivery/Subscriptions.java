@@ -123,7 +123,7 @@ public final class Subscriptions {
     public void reportMemory(Supplier<Stream<Holder>> connections) {
         memory.report(
                 ReaderMemory.limit(memory),
-                "close unused connections and consumers",
+                "close unused connections and consumers, reuse Kafka group ids",
                 () -> Stream.of(
                                 connections.get(),
                                 holders(ReaderMemory.bytes(1)),

@@ -65,7 +65,7 @@ class AccessLimitsTest extends SessionFixture {
         }
         await().until(() ->
                 metadata.used() < fixture.broker().accessEntries().policy().heapBytes() + 50_000);
-        // Leave less than the headroom that tokens must keep, but more than that of rules.
+        // Leave less than the headroom that tokens must keep.
         long entries = fixture.broker().accessEntries().policy().heapBytes();
         metadata.charge(metadata.limit() - metadata.used() - entries / 10);
 
@@ -73,6 +73,7 @@ class AccessLimitsTest extends SessionFixture {
         admin.access()
                 .addRule(false, Subject.user("kim"), Permission.parse("all topic:*"))
                 .join();
+        metadata.charge(metadata.limit() / 8);
         assertThat(assertRefused(
                         Reason.LIMIT_REACHED,
                         () -> admin.access()

@@ -64,6 +64,9 @@ public final class Grpc {
 
     private static String advice(MqException error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof MqException refusal && refusal.retryAfter().isPresent()) {
+                return "try again later, or see 'mq status'";
+            }
             if (cause instanceof SSLException) {
                 return "check that gRPC uses TLS too, and that --ca includes the CA of its certificate";
             }

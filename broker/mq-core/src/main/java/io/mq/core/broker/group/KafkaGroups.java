@@ -158,6 +158,18 @@ public final class KafkaGroups {
         return subscriptions.kafkaMembers();
     }
 
+    /** See {@link KafkaMembers#admitEmpty}. */
+    public void admitEmpty(String group) {
+        requireRoomIfNew(group, false);
+        members().admitEmpty(group);
+    }
+
+    private void requireRoomIfNew(String group, boolean isJoin) {
+        if (!shards.state().hasGroup(group)) {
+            members().requireRoomForNewGroup(group, isJoin);
+        }
+    }
+
     /**
      * Checks that Kafka clients may use the group, and then {@linkplain KafkaMembers#admit admits} the member.
      *
@@ -167,6 +179,7 @@ public final class KafkaGroups {
         requireLogGroup(group);
         requireNotPaused(group);
         if (!members().hasMembers(group)) {
+            requireRoomIfNew(group, true);
             limiter.requireCapacityFor(group);
         }
         members().admit(group, id, identity, sentBytes, session);

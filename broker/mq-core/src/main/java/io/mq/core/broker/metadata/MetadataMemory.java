@@ -171,8 +171,9 @@ public final class MetadataMemory {
         @Override
         public long reserveTopic(String name, int partitions) {
             long growth = MetadataSizes.TOPIC_BYTES + (long) partitions * MetadataSizes.PARTITION_BYTES;
-            Priority priority = Claim.isTemporaryName(name) ? Priority.NEW : Priority.ESTABLISHED;
-            return state.topic(name).isPresent() ? 0 : reserve(Owner.of(MetadataKind.TOPICS), growth, priority);
+            return state.topic(name).isPresent()
+                    ? 0
+                    : reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.OPERATOR);
         }
 
         @Override
@@ -181,7 +182,7 @@ public final class MetadataMemory {
                     .filter(topic -> partitions > topic.partitions())
                     .map(topic -> (partitions - topic.partitions()) * sizes.ofNewPartition(topic))
                     .orElse(0L);
-            return reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.ESTABLISHED);
+            return reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.OPERATOR);
         }
 
         @Override
@@ -305,7 +306,7 @@ public final class MetadataMemory {
         @Override
         public long reserveAccessEntry(AccessEntry.Type type, ToLongFunction<AccessPolicy> growth) {
             // Any user can create tokens, which must not keep administrators from adding access rules.
-            Priority priority = type == AccessEntry.Type.TOKEN ? Priority.NEW : Priority.ESTABLISHED;
+            Priority priority = type == AccessEntry.Type.TOKEN ? Priority.NEW : Priority.OPERATOR;
             return reserve(
                     Owner.of(MetadataKind.ACCESS),
                     growth.applyAsLong(shard.access().policy()),

@@ -27,8 +27,10 @@ final class MetadataParts {
     enum Priority {
         /** A client that has no state yet. */
         NEW(8),
-        /** An operator, or a client that adds to its state. */
-        ESTABLISHED(16);
+        /** A client that adds to its state. */
+        ESTABLISHED(16),
+        /** Topics, users and rules. They may overfill the share by an eighth, so that floods cannot squeeze them out. */
+        OPERATOR(16);
 
         private final int headroomDivisor;
 
@@ -148,7 +150,8 @@ final class MetadataParts {
      */
     private Fill part(long bytes, Priority priority) {
         long left = account.limit() - account.used() + bytes;
-        long max = priority.partOf(Math.max(left, account.limit() / 28));
+        long available = priority == Priority.OPERATOR ? Math.min(account.limit(), left + account.limit() / 8) : left;
+        long max = priority.partOf(Math.max(available, account.limit() / 28));
         return new Fill(bytes, Math.max(0, Math.min(max, left + account.limit() / 4)));
     }
 

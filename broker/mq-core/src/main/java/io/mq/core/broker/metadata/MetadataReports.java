@@ -40,7 +40,8 @@ final class MetadataReports {
                 "delete what is no longer used",
                 () -> Stream.of(MetadataKind.values()).map(kind -> new Holder(kind.content(), parts.usedBy(kind))));
         for (MetadataKind kind : MetadataKind.values()) {
-            Priority lowest = kind == MetadataKind.TOPICS ? Priority.ESTABLISHED : Priority.NEW;
+
+            Priority lowest = kind == MetadataKind.TOPICS ? Priority.OPERATOR : Priority.NEW;
             var description = account.describePart(kind.label(), kind.content(), kind.advice());
             kinds.put(
                     kind,

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,6 +159,23 @@ class KafkaGroupsTest {
         assertThat(measured.used()).isGreaterThan(before + 99 * 300);
         fixture.broker().groups().delete("g").join();
         await().until(() -> measured.used() == before);
+    }
+
+    @Test
+    void throwawayGroupsLeaveRoomForStoredGroupsAndForMembers() {
+        assertThat(set(epoch, 0, false)).isNull();
+
+        assertThatThrownBy(() -> IntStream.range(0, 100_000).forEach(i -> groups.admitEmpty("once-" + i)))
+                .hasMessageContaining("'connections'");
+
+        groups.admitEmpty("g");
+        groups.admit(
+                "new",
+                "m",
+                new KafkaMembers.Identity("", "host", new Origin("", "", ""), Instant.EPOCH),
+                0,
+                Duration.ofMinutes(1));
+        assertThat(groups.members().hasMembers("new")).isTrue();
     }
 
     @Test

@@ -74,6 +74,18 @@ class MetadataPartsTest {
     }
 
     @Test
+    void topicsAboveTheirGuaranteeStillGrowWhenFloodsHaveFilledTheShare() {
+        Owner topics = Owner.of(MetadataKind.TOPICS);
+        assertThat(parts.tryReserve(topics, LIMIT / 4, Priority.OPERATOR)).isTrue();
+        for (int topic = 1; topic < 10; topic++) {
+            flood(new Owner(MetadataKind.PRODUCERS, topic));
+            flood(new Owner(MetadataKind.GROUPS, topic));
+        }
+
+        assertThat(parts.tryReserve(topics, LIMIT / 32, Priority.OPERATOR)).isTrue();
+    }
+
+    @Test
     void measurementFreesDeletedMetadataButKeepsReservations() {
         flood(new Owner(MetadataKind.GROUPS, 1));
         assertThat(parts.tryReserve(Owner.of(MetadataKind.TOPICS), STEP, Priority.NEW))

@@ -148,7 +148,9 @@ public final class Errors {
      * @param last the failure of the last attempt, or null
      */
     public static MqException noServer(Duration deadline, MqException last) {
-        String text = "the server did not respond within " + format(deadline);
+        boolean isFull = last != null && last.reason().equals(Reasons.LIMIT_REACHED);
+        String text =
+                (isFull ? "the server had no room within " : "the server did not respond within ") + format(deadline);
         return of(
                 Status.DEADLINE_EXCEEDED
                         .withDescription(
