@@ -1,6 +1,7 @@
 package io.mq.client.internal.producer;
 
 import io.mq.batch.RecordBatch;
+import io.mq.batch.TemporaryProducers;
 import io.mq.client.Durability;
 import io.mq.client.MqException;
 import io.mq.client.ProducerConfig;
@@ -48,6 +49,8 @@ final class PublishPipeline implements PublishSession.Owner {
     private final PublishSession session;
     private final DeliveryReports reports;
     private final DeduplicatedSends deduplicated;
+    private final SuspensionDetector suspensions =
+            new SuspensionDetector(System.currentTimeMillis(), System.nanoTime());
     private final ReadySenders readyQueue = new ReadySenders();
     private final FramesInFlight frames = new FramesInFlight();
 
@@ -131,7 +134,9 @@ final class PublishPipeline implements PublishSession.Owner {
         growTo(ready.getPartitions());
         owner.opened(ready);
         // After a long pause of this process, the server may have forgotten that it has stored these batches.
-        failTimedOut();
+        long cutoff = timeoutCutoff();
+        boolean mayHaveExpired = TemporaryProducers.isMarked(epoch) && ready.getNextSequencesCount() == 0;
+        failOlderThan(mayHaveExpired ? suspensions.notBeforeWakeUp(cutoff) : cutoff);
         int[] next = new int[senders.length];
         for (PartitionSequence sequence : ready.getNextSequencesList()) {
             next[sequence.getPartition()] = sequence.getNextSequence();
@@ -304,9 +309,15 @@ final class PublishPipeline implements PublishSession.Owner {
 
     // ---- timeouts, flush and shutdown
 
-    /** Fails the messages that were not acknowledged within the delivery timeout, and returns whether any may be stored. */
-    private boolean failTimedOut() {
-        long before = System.nanoTime() - config.deliveryTimeout().toNanos();
+    /** Returns the monotonic time before which messages have exceeded the delivery timeout. */
+    private long timeoutCutoff() {
+        long now = System.nanoTime();
+        suspensions.check(System.currentTimeMillis(), now);
+        return now - config.deliveryTimeout().toNanos();
+    }
+
+    /** Fails unacknowledged messages as timed out, and returns whether any may be stored. */
+    private boolean failOlderThan(long before) {
         boolean uncertain = false;
         for (PartitionSender sender : senders) {
             List<PendingBatch> old = sender.removeOlderThan(before);
@@ -326,7 +337,7 @@ final class PublishPipeline implements PublishSession.Owner {
     }
 
     private void expire() {
-        if (failTimedOut() && session.isStreaming()) {
+        if (failOlderThan(timeoutCutoff()) && session.isStreaming()) {
             session.restart("timed out waiting for the result of a frame");
         } else {
             readyQueue.all().forEach(this::proceed);
