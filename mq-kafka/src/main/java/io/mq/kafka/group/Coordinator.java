@@ -160,7 +160,7 @@ final class Coordinator implements AutoCloseable {
         // metadata is too large.
         commit.topics().add(ERROR_CARRIER);
         return service.commitOffsets(context, commit, BufferSupplier.NO_CACHING).thenAccept(response -> {
-            Errors error = Errors.forCode(response.topics().stream()
+            Errors error = errorForMember(response.topics().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .findFirst()
                     .orElseThrow()
@@ -169,6 +169,14 @@ final class Coordinator implements AutoCloseable {
                 error.maybeThrow();
             }
         });
+    }
+
+    /**
+     * Makes a member that was cut off join again. The coordinator forgets an empty group within minutes, where Kafka
+     * keeps it for days, and clients do not recover from a missing group.
+     */
+    static Errors errorForMember(short code) {
+        return code == Errors.GROUP_ID_NOT_FOUND.code() ? Errors.UNKNOWN_MEMBER_ID : Errors.forCode(code);
     }
 
     /** Runs a heartbeat of the consumer protocol after the earlier ones in its lane, which limits how many overlap. */

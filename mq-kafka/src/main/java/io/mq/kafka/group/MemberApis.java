@@ -222,6 +222,10 @@ final class MemberApis {
         Supplier<CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat = () -> coordinator
                 .service()
                 .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
+                .thenApply(response -> request.memberEpoch() > 0
+                        ? response.setErrorCode(
+                                Coordinator.errorForMember(response.errorCode()).code())
+                        : response)
                 .thenComposeAsync(
                         response -> report(request, response, member, coordinator)
                                 .thenCompose(done -> assignOrExpel(call, coordinator, request, response))

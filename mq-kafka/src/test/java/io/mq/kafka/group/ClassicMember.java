@@ -97,6 +97,10 @@ final class ClassicMember {
     }
 
     Errors commit(long offset, int inGeneration, String metadata) {
+        return commit(offset, inGeneration, metadata, 7);
+    }
+
+    Errors commit(long offset, int inGeneration, String metadata, int version) {
         OffsetCommitResponseData response = client.call(
                 new OffsetCommitRequestData()
                         .setGroupId(group)
@@ -107,7 +111,7 @@ final class ClassicMember {
                                 .setPartitions(List.of(new OffsetCommitRequestPartition()
                                         .setCommittedOffset(offset)
                                         .setCommittedMetadata(metadata))))),
-                7);
+                version);
         return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 

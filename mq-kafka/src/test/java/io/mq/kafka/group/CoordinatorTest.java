@@ -255,6 +255,18 @@ class CoordinatorTest {
     }
 
     @Test
+    void memberOfAForgottenGroupIsToldToJoinAgain() {
+        ClassicMember classic = member("g");
+
+        assertThat(List.of(
+                        classic.heartbeat(),
+                        classic.commit(0, 2, "", 9),
+                        send(modernJoin().setMemberEpoch(2))))
+                .containsOnly(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(send(modernJoin())).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void groupWithoutOffsetsKeepsItsMembersAtTheLimitOfGroups() throws IOException {
         kafka.set("mq.limits.groups-max=1").restart();
         ClassicMember member = member("g").join();
