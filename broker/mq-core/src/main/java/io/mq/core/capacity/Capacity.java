@@ -175,7 +175,7 @@ public final class Capacity {
                         name(),
                         status == Status.PROBLEM
                                 ? "refuses clients"
-                                : "is %d %% full".formatted((long) (now.ratio() * 100)),
+                                : "is %d %% full".formatted(Math.min(100, (long) (now.ratio() * 100))),
                         now.used(),
                         now.max(),
                         description.unit(),

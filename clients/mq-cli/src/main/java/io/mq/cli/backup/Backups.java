@@ -49,8 +49,8 @@ public final class Backups {
             });
             file.write(head, lines -> messages.readInto(lines, shell.stop()));
         }
-        String gone = BackupFile.isCompacted(head) ? "removed by compaction" : "expired";
-        reportNotSaved(gone + " or no longer readable", messages.missing(), "message");
+        String gone = BackupFile.isCompacted(head) ? "superseded by later values, or deleted" : "expired or deleted";
+        reportNotSaved(skipsDamaged ? gone + ", or damaged" : gone, messages.missing(), "message");
         reportNotSaved("not due yet", topic.number("scheduled"), "message");
         reportNotSaved("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
         return messages.saved();

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * Divides the metadata share by dynamic thresholds (Choudhury and Hahne, 1998): a part may use only a fraction of what the
  * other parts leave. So one part can have most of the share, but it is refused while smaller parts can still grow.
  *
- * <p>Each {@link MetadataKind} is a part, which its topics divide by the same rule. An {@link Owner} topic that has a
+ * <p>Each {@link MetadataKind} is a part, of which a topic may use half of what the other topics leave.
+ * An {@link Owner} topic that has a
  * sixteenth of the share is a part of its own, so that its size does not count against the rest of its kind.
  *
  * <p>Thread-safe.
@@ -40,6 +41,10 @@ final class MetadataParts {
 
         long partOf(long available) {
             return available - available / headroomDivisor;
+        }
+
+        long halfOf(long available) {
+            return available / 16 * (this == NEW ? 8 : 9);
         }
     }
 
@@ -75,10 +80,23 @@ final class MetadataParts {
     private boolean fits(Owner owner, long growth, Priority priority) {
         for (Fill limit : limitsOf(owner, priority)) {
             if (growth > limit.free()) {
-                return false;
+                return isGuaranteedToTopic(owner, growth);
             }
         }
         return true;
+    }
+
+    /** Floods on several topics use up any fraction, so small topics may overfill the share by a sixteenth. */
+    private boolean isGuaranteedToTopic(Owner owner, long growth) {
+        long overdraft = Math.min(account.used() - account.limit(), pooled.of(owner.kind()));
+        return owner.isTopic()
+                && used.of(owner) + growth <= account.limit() / 512
+                && overdraft + growth <= account.limit() / 16
+                && growth <= freeWithOverdraft();
+    }
+
+    private long freeWithOverdraft() {
+        return account.limit() + account.limit() / 4 - account.used();
     }
 
     synchronized void complete(Owner owner, long bytes, boolean isStored) {
@@ -128,7 +146,7 @@ final class MetadataParts {
         Fill part = part(isOwnPart(owner) ? own : pooled.of(owner.kind()), priority);
         List<Fill> limits = new ArrayList<>(List.of(part));
         if (owner.isTopic() && !isOwnPart(owner)) {
-            limits.add(new Fill(own, priority.partOf(own + Math.max(0, part.free()))));
+            limits.add(new Fill(own, priority.halfOf(own + Math.max(0, part.free()))));
         }
         if (owner.kind().isLimitedToHalf()) {
             limits.add(new Fill(usedByKind.of(owner.kind()), half(priority)));
@@ -141,7 +159,7 @@ final class MetadataParts {
 
     /** Returns the limit of a kind that is {@linkplain MetadataKind#isLimitedToHalf limited to half} of the share. */
     long half(Priority priority) {
-        return account.limit() / 16 * (priority == Priority.NEW ? 8 : 9);
+        return priority.halfOf(account.limit());
     }
 
     /**
@@ -152,7 +170,7 @@ final class MetadataParts {
         long left = account.limit() - account.used() + bytes;
         long available = priority == Priority.OPERATOR ? Math.min(account.limit(), left + account.limit() / 8) : left;
         long max = priority.partOf(Math.max(available, account.limit() / 28));
-        return new Fill(bytes, Math.max(0, Math.min(max, left + account.limit() / 4)));
+        return new Fill(bytes, Math.max(0, Math.min(max, bytes + freeWithOverdraft())));
     }
 
     /** Returns the limit of a kind that is closest to refusing. */

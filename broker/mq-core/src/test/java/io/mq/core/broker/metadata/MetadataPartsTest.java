@@ -51,7 +51,7 @@ class MetadataPartsTest {
             flood(new Owner(kinds.get(random.nextInt(kinds.size())), random.nextInt(30)));
         }
 
-        assertThat(account.used()).isLessThanOrEqualTo(LIMIT + 3 * LIMIT / 32);
+        assertThat(account.used()).isLessThanOrEqualTo(LIMIT + 6 * LIMIT / 32);
         assertThat(flood(Owner.of(MetadataKind.TOPICS))).isGreaterThanOrEqualTo(LIMIT / 32 - STEP);
     }
 
@@ -69,8 +69,8 @@ class MetadataPartsTest {
         assertThat(flood(new Owner(MetadataKind.PRODUCERS, 1))).isEqualTo(LIMIT / 8 * 7);
         flood(new Owner(MetadataKind.GROUPS, 2));
 
-        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 3))).isGreaterThan(LIMIT / 64);
-        assertThat(flood(new Owner(MetadataKind.GROUPS, 3))).isGreaterThan(LIMIT / 64);
+        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 3))).isGreaterThan(LIMIT / 128);
+        assertThat(flood(new Owner(MetadataKind.GROUPS, 3))).isGreaterThan(LIMIT / 128);
     }
 
     @Test
@@ -83,6 +83,17 @@ class MetadataPartsTest {
         }
 
         assertThat(parts.tryReserve(topics, LIMIT / 32, Priority.OPERATOR)).isTrue();
+    }
+
+    @Test
+    void topicKeepsItsGuaranteedPartWhenFifteenOthersFlood() {
+        for (int topic = 1; topic <= 15; topic++) {
+            flood(new Owner(MetadataKind.PRODUCERS, topic));
+            flood(new Owner(MetadataKind.GROUPS, topic));
+        }
+
+        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 99))).isGreaterThanOrEqualTo(LIMIT / 512);
+        assertThat(flood(new Owner(MetadataKind.GROUPS, 99))).isGreaterThanOrEqualTo(LIMIT / 512);
     }
 
     @Test
