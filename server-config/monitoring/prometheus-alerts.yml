@@ -65,6 +65,22 @@ groups:
           summary: "{{ $labels.instance }} has had no checkpoint for {{ $value | humanizeDuration }}"
           description: The journal grows, and so does the time of a restart. GET /health says why.
 
+      - alert: MqLimitNearlyFull
+        expr: mq_limit_usage_ratio >= 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.limit }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
+          description: GET /api/v1/health names the largest user and the remedy.
+
+      - alert: MqLimitRefusing
+        expr: mq_limit_refusing == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.limit }} on {{ $labels.instance }} refuses clients"
+          description: GET /api/v1/health names the largest user and the remedy.
+
       - alert: MqTierFailing
         expr: mq_tier_failing == 1
         for: 5m
