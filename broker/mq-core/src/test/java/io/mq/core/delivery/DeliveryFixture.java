@@ -54,6 +54,9 @@ final class DeliveryFixture {
     static final int GROUPS_MAX = 3;
     static final int MEMBERS_MAX = 4;
 
+    private static final DeliveryConfig CONFIG = new DeliveryConfig(
+            STALL_TIMEOUT, SUBSCRIPTIONS_MAX, GROUPS_MAX, MEMBERS_MAX, TopicConfig.FOREVER, TopicConfig.FOREVER);
+
     private final SimulatedDisk simulated = new SimulatedDisk();
     private final WatchedDisk disk = new WatchedDisk(simulated);
     private final AtomicLong nanos = new AtomicLong();
@@ -102,13 +105,7 @@ final class DeliveryFixture {
         subscriptions = new Subscriptions(
                 view(),
                 context,
-                new DeliveryConfig(
-                        STALL_TIMEOUT,
-                        SUBSCRIPTIONS_MAX,
-                        GROUPS_MAX,
-                        MEMBERS_MAX,
-                        TopicConfig.FOREVER,
-                        TopicConfig.FOREVER),
+                CONFIG,
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
                 this::begin,
                 this::assign,
@@ -221,13 +218,7 @@ final class DeliveryFixture {
         return new Subscriptions(
                 view(),
                 context,
-                new DeliveryConfig(
-                        STALL_TIMEOUT,
-                        SUBSCRIPTIONS_MAX,
-                        GROUPS_MAX,
-                        MEMBERS_MAX,
-                        TopicConfig.FOREVER,
-                        TopicConfig.FOREVER),
+                CONFIG,
                 new MemoryAccount(Share.CONNECTIONS, Long.MAX_VALUE),
                 this::begin,
                 this::assign,

@@ -2,9 +2,9 @@ package io.mq.system.ageing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.jms.internal.spi.NamedXid;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.XAJMSContext;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -13,23 +13,6 @@ import javax.transaction.xa.Xid;
 final class JmsVisits {
 
     private JmsVisits() {}
-
-    private record NamedXid(String name) implements Xid {
-        @Override
-        public int getFormatId() {
-            return 1;
-        }
-
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return name.getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return new byte[] {1};
-        }
-    }
 
     /** Leaves a client id, a subscription, and a temporary queue with a message in an open transaction. */
     static void useTemporaryDestinations(Visit visit) throws Exception {
