@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,10 +30,15 @@ import java.util.function.Supplier;
  */
 public final class KafkaRetention {
 
-    /** How long a group waits for a deleted topic to be created again. A pattern would otherwise collect names. */
-    private static final Duration RECREATION_WAIT = Duration.ofMinutes(10);
+    /**
+     * How long a group with members keeps a topic that none of them has. The topic may be created again, or be between
+     * two owners in a rebalance, for which Kafka's consumers allow 5 minutes by default. Without a limit, a pattern
+     * would collect names.
+     */
+    private static final Duration OWNER_WAIT = Duration.ofMinutes(10);
 
-    private record Assignment(String group, String topic) {}
+    /** @param exists makes the wait start again when the topic is deleted or created */
+    private record Unowned(String group, String topic, boolean exists) {}
 
     private final Shards shards;
     private final KafkaMembers members;
@@ -47,7 +51,7 @@ public final class KafkaRetention {
     private final Set<String> updating = ConcurrentHashMap.newKeySet();
 
     /** Accessed only by {@link #review}. */
-    private Map<Assignment, Long> deletedSinceNanos = Map.of();
+    private Map<Unowned, Long> unownedSinceNanos = Map.of();
 
     public KafkaRetention(
             Shards shards,
@@ -108,36 +112,40 @@ public final class KafkaRetention {
     }
 
     private void review() {
-        Map<Assignment, Long> deleted = new HashMap<>();
+        Map<Unowned, Long> unowned = new HashMap<>();
         for (Shard shard : shards.all()) {
             if (shard.leadership().isLeading()) {
-                shard.state().assignedTopics().groups().forEach(group -> review(shard, group, deleted));
+                shard.state().assignedTopics().groups().forEach(group -> review(shard, group, unowned));
             }
         }
-        deletedSinceNanos = deleted;
+        unownedSinceNanos = unowned;
     }
 
-    private void review(Shard shard, String group, Map<Assignment, Long> deleted) {
+    private void review(Shard shard, String group, Map<Unowned, Long> unowned) {
         long now = nanoClock.getAsLong();
         boolean hasMembers = members.hasMembers(group);
         List<Topic> read = new ArrayList<>();
         List<String> removable = new ArrayList<>();
-        for (String name : new TreeSet<>(shard.state().assignedTopics().topicsOf(group))) {
+        List<String> stored =
+                shard.state().assignedTopics().topicsOf(group).stream().sorted().toList();
+        Set<String> unassigned = Set.copyOf(members.unassigned(group, stored));
+        for (String name : stored) {
             Optional<Topic> topic = shards.state().topic(name);
-            if (hasMembers && topic.isEmpty()) {
-                long since = deleted.computeIfAbsent(
-                        new Assignment(group, name), key -> deletedSinceNanos.getOrDefault(key, now));
-                if (now - since < RECREATION_WAIT.toNanos()) {
-                    continue;
-                }
+            if (!unassigned.contains(name)) {
+                topic.filter(present -> hasMembers).ifPresent(read::add);
+                continue;
             }
-            topic.filter(present -> hasMembers).ifPresent(read::add);
-            removable.add(name);
+            // The group gets no offsets here, which would hold messages back for good if it has unsubscribed.
+            long since = unowned.computeIfAbsent(
+                    new Unowned(group, name, topic.isPresent()), key -> unownedSinceNanos.getOrDefault(key, now));
+            if (!hasMembers || now - since >= OWNER_WAIT.toNanos()) {
+                removable.add(name);
+            }
         }
         List<Topic> lacking = lackingOffsets(group, read);
         if (!lacking.isEmpty()) {
             update(group, () -> configurer.begin(group, lacking));
-        } else if (!members.unassigned(group, removable).isEmpty()) {
+        } else if (!removable.isEmpty()) {
             update(group, () -> sequencer.change(group, () -> removeUnassigned(shard, group, removable)));
         }
     }

@@ -18,6 +18,8 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.kafka.KafkaOffset;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaGroupsTest {
 
     private static final Duration SESSION = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final TopicConfig DELETE_SETTLED = TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true);
 
     private BrokerFixture fixture;
     private KafkaGroups groups;
@@ -281,6 +285,38 @@ class KafkaGroupsTest {
         assertThatThrownBy(() -> groups.members().assign("g", "b", Map.of("t", List.of(0, 1, 2))))
                 .matches(failure -> Failures.hasReason(failure, Reason.LIMIT_REACHED));
         account.release(account.limit());
+    }
+
+    @Test
+    void topicWithoutAnOwnerHoldsItsMessagesDuringAHandover() throws IOException {
+        groups =
+                fixture.set("mq.retention.interval", "100ms").restart().groups().kafka();
+        fixture.publish("t", "unread");
+        admit("m", "");
+        groups.members().assign("g", "m", Map.of("t", List.of(0)));
+        groups.retention().retain("g", List.of(groups.requireTopic("t"))).join();
+
+        groups.members().assign("g", "m", Map.of());
+        awaitReview("first");
+        fixture.broker().topics().alter("t", 1, DELETE_SETTLED).join();
+        awaitReview("second");
+        assertThat(startOf("t")).isZero();
+
+        fixture.passNanoTime(Duration.ofMinutes(10));
+        await().atMost(SOON).until(() -> startOf("t") == 1);
+    }
+
+    /** Waits until a group without members has released a new topic, and retention has emptied it. */
+    private void awaitReview(String topic) {
+        fixture.create(topic, 1);
+        fixture.publish(topic, "m");
+        groups.retention().retain("gone", List.of(groups.requireTopic(topic))).join();
+        fixture.broker().topics().alter(topic, 1, DELETE_SETTLED).join();
+        await().atMost(SOON).until(() -> startOf(topic) == 1);
+    }
+
+    private long startOf(String topic) {
+        return fixture.broker().topics().describe(topic).partitions().get(0).start();
     }
 
     @Test
