@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -38,6 +39,9 @@ final class Coordinators implements AutoCloseable {
 
     /** How late a coordinator learns of a new topic, and tells its waiting members that it was deposed. */
     private static final Duration TICK = Duration.ofMillis(250);
+
+    /** How late the end of an adopted member's long session is noticed. */
+    private static final Duration OVERDUE_INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -170,6 +174,7 @@ final class Coordinators implements AutoCloseable {
         try {
             IntStream.range(0, shards).forEach(this::maintain);
             groups.members().expire();
+            groups.members().takeOverdue(OVERDUE_INTERVAL).forEach(this::removeIfGone);
             if (!running.isEmpty()) {
                 topics.update(groups.topics(), services());
             }
@@ -177,6 +182,17 @@ final class Coordinators implements AutoCloseable {
             // An exception would cancel the schedule.
             LOG.log(Level.ERROR, "The maintenance of Kafka groups failed, and is tried again", e);
         }
+    }
+
+    /** After a failure, the members become overdue again. */
+    private void removeIfGone(String group, List<String> ids) {
+        CompletableFuture<Set<String>> found = groups.leads(groups.shardOf(group))
+                ? of(group)
+                        .thenCompose(coordinator ->
+                                coordinator.serve(it -> new MemberAdoption(broker, it.service()).findGone(group, ids)))
+                : CompletableFuture.completedFuture(Set.copyOf(ids));
+        var unused =
+                found.thenAccept(gone -> gone.forEach(id -> groups.members().leave(group, id, "")));
     }
 
     private void maintain(int shard) {

@@ -4,9 +4,11 @@ import io.mq.core.broker.Broker;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription.Origin;
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -50,6 +52,20 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
         return CompletableFuture.allOf(classic, modern);
     }
 
+    /** Returns those of a group's member ids that the coordinator no longer has. */
+    CompletableFuture<Set<String>> findGone(String group, List<String> ids) {
+        return coordinator
+                .describeGroups(context(ApiKeys.DESCRIBE_GROUPS), List.of(group))
+                .thenCombine(
+                        coordinator.consumerGroupDescribe(context(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(group)),
+                        (classic, modern) -> {
+                            Set<String> gone = new HashSet<>(ids);
+                            classic.get(0).members().forEach(member -> gone.remove(member.memberId()));
+                            modern.get(0).members().forEach(member -> gone.remove(member.memberId()));
+                            return gone;
+                        });
+    }
+
     /** The coordinator reads a request's version to choose how it reports a group that uses the other protocol. */
     static RequestContext context(ApiKeys api) {
         return new RequestContext(
@@ -72,7 +88,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
     }
 
     private void adopt(String group, String id, KafkaMembers.Identity identity, Map<String, List<Integer>> partitions) {
-        // A description lacks the session timeout. If the member's is longer, its next heartbeat adopts it again.
+        // A description lacks the session timeout. The member's may be longer, which findGone shows.
         broker.groups().kafka().members().adopt(group, id, identity, partitions, Coordinators.CONSUMER_SESSION);
     }
 }

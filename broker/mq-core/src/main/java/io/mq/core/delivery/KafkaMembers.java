@@ -56,6 +56,9 @@ public final class KafkaMembers {
         long sessionNanos;
         long heardNanos;
         boolean isWaiting;
+        /** Whether {@link #sessionNanos} is a guess, so that only the coordinator knows when the session ends. */
+        boolean isAdopted;
+
         Map<String, List<Integer>> assigned = Map.of();
     }
 
@@ -135,15 +138,21 @@ public final class KafkaMembers {
         grow(name, id, sentBytes);
         member.sessionNanos = session.toNanos();
         member.isWaiting = true;
+        member.isAdopted = false;
     }
 
-    /** Adds a member that the coordinator has already, unless it is known. It is charged, but never refused. */
+    /**
+     * Adds a member that the coordinator has already, unless it is known. It is charged, but never refused.
+     *
+     * @param session the silence after which {@link #takeOverdue} returns the member. It does not {@link #expire}
+     */
     public synchronized void adopt(
             String name, String id, Identity identity, Map<String, List<Integer>> partitions, Duration session) {
         if (find(name, id) == null) {
             memory.charge(MEMBER_BYTES + (groups.containsKey(name) ? 0 : GROUP_BYTES));
             Member member = add(name, id, identity);
             member.sessionNanos = session.toNanos();
+            member.isAdopted = true;
             setAssigned(groups.get(name), member, partitions);
         }
     }
@@ -285,10 +294,24 @@ public final class KafkaMembers {
             remove(
                     group,
                     each -> !each.getValue().isWaiting
+                            && !each.getValue().isAdopted
                             && now - each.getValue().heardNanos > each.getValue().sessionNanos);
         }
         forget(name -> groups.get(name).members.isEmpty()
                 && now - groups.get(name).usedNanos > EMPTY_GROUP_LIFETIME.toNanos());
+    }
+
+    /** Returns the ids of the silent adopted members by group, and does so again after {@code interval}. */
+    public synchronized Map<String, List<String>> takeOverdue(Duration interval) {
+        long now = nanoClock.getAsLong();
+        Map<String, List<String>> overdue = new HashMap<>();
+        groups.forEach((name, group) -> group.members.forEach((id, member) -> {
+            if (member.isAdopted && now - member.heardNanos > member.sessionNanos) {
+                member.heardNanos = now - member.sessionNanos + interval.toNanos();
+                overdue.computeIfAbsent(name, first -> new ArrayList<>()).add(id);
+            }
+        }));
+        return overdue;
     }
 
     /** Removes groups that the coordinator no longer has. */
