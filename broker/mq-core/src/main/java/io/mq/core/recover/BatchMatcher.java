@@ -70,6 +70,8 @@ final class BatchMatcher {
         /** Whether it belongs to an applied transaction, whose outcome the journal does not show. */
         private boolean mayBeRefused;
 
+        private OptionalLong recordedOffset = OptionalLong.empty();
+
         private Journaled(RecordBatch batch, boolean isApplied) {
             this.fingerprint = Fingerprint.of(batch);
             this.plaintextHeader = batch.isEncrypted() ? Optional.empty() : Optional.of(Fingerprint.ofHeader(batch));
@@ -84,6 +86,13 @@ final class BatchMatcher {
 
         boolean isMissing() {
             return isMissing;
+        }
+
+        /** Returns whether it is stored outside the gaps. It may be the retry of a batch from before the journal. */
+        private boolean isRecordedOutside(List<Range> gaps) {
+            return recordedOffset.stream()
+                    .mapToObj(base -> new Range(base, base + fingerprint.count))
+                    .anyMatch(recorded -> gaps.stream().noneMatch(recorded::overlaps));
         }
 
         private Range offsets() {
@@ -117,9 +126,13 @@ final class BatchMatcher {
         }
     }
 
-    /** @param isApplied whether the log's recorded end already accounts for the batch */
-    Journaled add(RecordBatch batch, boolean isApplied, boolean isTransactional) {
+    /**
+     * @param isApplied whether the log's recorded end already accounts for the batch
+     * @param recordedOffset the base offset that the state of its producer shows
+     */
+    Journaled add(RecordBatch batch, boolean isApplied, boolean isTransactional, OptionalLong recordedOffset) {
         Journaled added = new Journaled(batch, isApplied);
+        added.recordedOffset = recordedOffset;
         added.mayBeRefused = isApplied && isTransactional;
         if (batch.producerId() == 0 || idempotent.add(added.fingerprint)) {
             batches.add(added);
@@ -151,6 +164,9 @@ final class BatchMatcher {
         long next = log.known().start();
         boolean hasMatch = false;
         for (Journaled batch : batches) {
+            if (batch.offset < 0 && batch.isRecordedOutside(gaps)) {
+                continue;
+            }
             if (batch.offset < 0 && batch.mayBeRefused && !hasMatch) {
                 // The transaction may have been refused, and could fit a gap from before the journal by chance.
                 pending.clear();
@@ -160,7 +176,10 @@ final class BatchMatcher {
                 Range between = new Range(Math.min(next, batch.offset), batch.offset);
                 List<Journaled> accepted =
                         pending.stream().filter(each -> !each.mayBeRefused).toList();
-                if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps))) {
+                // If too many batches compete for a whole gap, any of a producer's may be the one that was refused.
+                boolean needsExactFit = gaps.contains(between)
+                        && pending.stream().anyMatch(each -> each.isApplied && each.fingerprint.producer != 0);
+                if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps) || needsExactFit)) {
                     fillBefore(pending, endOfJournaled(between), gaps, !hasMatch);
                 }
                 pending.clear();
@@ -309,7 +328,21 @@ final class BatchMatcher {
         }
     }
 
+    private static boolean contradictsProducers(List<Journaled> batches, long firstOffset) {
+        long offset = firstOffset;
+        for (Journaled batch : batches) {
+            if (batch.recordedOffset.orElse(offset) != offset) {
+                return true;
+            }
+            offset += batch.fingerprint.count;
+        }
+        return false;
+    }
+
     private void place(List<Journaled> batches, long firstOffset) {
+        if (contradictsProducers(batches, firstOffset)) {
+            return;
+        }
         long offset = firstOffset;
         for (Journaled batch : batches) {
             batch.offset = offset;

@@ -53,6 +53,7 @@ final class ShardDraft {
     private final Readers readers;
     private final Optional<UUID> cluster;
     private final RecoveryReport report;
+    private final ProducerOutcomes producerOutcomes = new ProducerOutcomes();
 
     private Optional<Readers.Checkpoint> checkpoint = Optional.empty();
     private StateImage image = StateImage.EMPTY;
@@ -93,6 +94,10 @@ final class ShardDraft {
     /** Returns the last index that this node is known to have stored. */
     long lastIndex() {
         return lastIndex;
+    }
+
+    ProducerOutcomes producerOutcomes() {
+        return producerOutcomes;
     }
 
     long appliedIndex() {
@@ -157,6 +162,7 @@ final class ShardDraft {
             }
             Optional<String> damage = read((index, commands) -> {
                 lastIndex = Math.max(lastIndex, index);
+                producerOutcomes.add(index, commands);
                 if (index == appliedIndex + 1 && tryReplay(state, commands)) {
                     appliedIndex = index;
                 }
@@ -174,7 +180,9 @@ final class ShardDraft {
         checkpoint
                 .filter(partial -> partial.image().applied().index() > appliedIndex)
                 .ifPresent(this::useReadableTables);
-        if (!isComplete) {
+        if (isComplete) {
+            producerOutcomes.finish(image, appliedIndex);
+        } else {
             report.stateIncomplete(number(), exactIndex);
         }
     }

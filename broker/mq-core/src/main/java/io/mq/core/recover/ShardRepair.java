@@ -240,17 +240,18 @@ final class ShardRepair {
                                 allow -> Optional.ofNullable(matchers.get(allow.partition()))
                                         .ifPresent(BatchMatcher::addCompaction)),
                 () -> matchers.values().forEach(BatchMatcher::addGap),
-                (command, found, isApplied) -> matches.add(matcherOf
+                (index, command, found, isApplied) -> matches.add(matcherOf
                         .apply(found.log())
                         .add(
                                 found.batch(),
                                 isApplied,
                                 command.type() == CommandType.TRANSACT
-                                        || command.type() == CommandType.TRANSACT_WITH_IDS)));
+                                        || command.type() == CommandType.TRANSACT_WITH_IDS,
+                                shard.producerOutcomes().findOffset(index, command))));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()), copies);
         }
-        forEachJournaled(suspect, command -> {}, () -> {}, (command, found, isApplied) -> {
+        forEachJournaled(suspect, command -> {}, () -> {}, (index, command, found, isApplied) -> {
             BatchMatcher.Journaled match = matches.remove();
             if (match.isMissing()) {
                 logs.get(found.log()).insert(found.batch(), match.offset());
@@ -270,7 +271,7 @@ final class ShardRepair {
     }
 
     private interface BatchVisitor {
-        void visit(Command<?> command, CarriedBatch batch, boolean isApplied) throws IOException;
+        void visit(long index, Command<?> command, CarriedBatch batch, boolean isApplied) throws IOException;
     }
 
     private void forEachJournaled(
@@ -286,8 +287,10 @@ final class ShardRepair {
             for (Command<?> command : commands) {
                 commandVisitor.accept(command);
                 for (CarriedBatch found : batches.of(command, isApplied)) {
-                    if (wanted.contains(found.log()) && hasKey(found.batch())) {
-                        visitor.visit(command, found, isApplied);
+                    if (wanted.contains(found.log())
+                            && hasKey(found.batch())
+                            && !shard.producerOutcomes().isRefused(index, command)) {
+                        visitor.visit(index, command, found, isApplied);
                     }
                 }
             }

@@ -13,6 +13,7 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.SignInGuard;
 import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.shard.BrokerPlatform;
@@ -24,6 +25,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.config.Configuration;
 import io.mq.core.deletion.DeletionReason;
+import io.mq.core.error.BrokerException;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.file.SimulatedDisk;
@@ -90,6 +92,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -1196,6 +1199,89 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).contains("1 copied from the journal");
         assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text", "m4-text");
+    }
+
+    private void openProducer() {
+        node.broker()
+                .batchPublisher()
+                .start(new ProducerOpenRequest("orders", 7, OptionalInt.empty(), OptionalInt.empty()))
+                .join();
+    }
+
+    private void produce(int epoch, int sequence, String payload) {
+        RecordBatch batch = RecordBatch.of(List.of(record(payload)));
+        batch.stampProducer(7, epoch, sequence);
+        node.broker()
+                .batchPublisher()
+                .publish("orders", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)
+                .join();
+    }
+
+    /** The trim causes a checkpoint, so the replay does not rewrite the damaged batches. */
+    private void trimFirstAndDamage(String... payloads) throws IOException {
+        Trims.trim(node.broker(), "orders", 1);
+        await().atMost(SOON)
+                .until(() ->
+                        node.store().load().rows(Logs.LOGS).values().stream().anyMatch(log -> log.start() == 1));
+        crash(Survival.EVERYTHING);
+        Stream.of(payloads).forEach(payload -> damage(ORDERS, payload));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 5"})
+    void gapIsFilledWithoutTheRefusedBatchOfAProducer(int epoch, int sequence) throws IOException {
+        start();
+        publish("m0-text");
+        openProducer();
+        produce(1, 0, "m1-text");
+        openProducer();
+        assertThatThrownBy(() -> produce(epoch, sequence, "refused")).hasCauseInstanceOf(BrokerException.class);
+        produce(2, 1, "m2-text");
+        publish("m3-text");
+        trimFirstAndDamage("m1-text", "m2-text");
+
+        assertThat(recover()).contains("2 copied from the journal");
+        assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text");
+    }
+
+    @Test
+    void gapIsNotFilledWithTheRetryOfABatchFromBeforeTheJournal() throws IOException {
+        start();
+        openProducer();
+        produce(1, 0, "m0-text");
+        publish("m1-text", "m2-text");
+        restart();
+        produce(1, 0, "m0-text");
+        publish("m3-text");
+        trimFirstAndDamage("m0-text", "m2-text");
+
+        assertThat(recover()).doesNotContain("copied from the journal");
+    }
+
+    @Test
+    void gapIsNotFilledInTheOrderOfRefusedAttempts() throws IOException {
+        start();
+        publish("m0-text");
+        openProducer();
+        assertThatThrownBy(() -> produce(1, 1, "m2-text")).hasMessageContaining("in order");
+        produce(1, 0, "m1-text");
+        produce(1, 1, "m2-text");
+        publish("m3-text");
+        trimFirstAndDamage("m1-text", "m2-text");
+
+        assertThat(recover()).doesNotContain("copied from the journal");
+    }
+
+    @Test
+    void gapStaysIfTheStateNoLongerShowsWhichBatchWasRefused() throws IOException {
+        start();
+        publish("m0-text", "m1-text", "m2-text");
+        openProducer();
+        assertThatThrownBy(() -> produce(1, 1, "refused")).hasMessageContaining("in order");
+        IntStream.range(0, 20).forEach(sequence -> produce(1, sequence, "later"));
+        trimFirstAndDamage("m2-text");
+
+        assertThat(recover()).doesNotContain("copied from the journal");
     }
 
     @Test
