@@ -233,6 +233,9 @@ final class Faults {
                     ? new ModelTopic.Copies(before.hasSameFiles(after, position), false, false)
                     : left;
             topic.get().damaged(partition, position.offset(), usable, mayBeVerified);
+            if (left.isLocal() && !before.hasSameFiles(after, position)) {
+                topic.get().mayUndoCleaning(partition, position.offset());
+            }
             return;
         }
         world.hasLoss |= !left.isLocal();

@@ -72,7 +72,7 @@ public final class ModelMessage {
     /** The message is a tombstone that compaction may have removed without a later message of its key. */
     boolean mayBePurged;
 
-    /** A reader has seen that compaction has removed the message. Only a restore or recovery may bring it back. */
+    /** A reader has seen that compaction has removed the message. A repair must not bring it back. */
     boolean isRemoved;
     /** A reader has got the message during the current retention hold. */
     boolean isHeld;

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -231,6 +232,11 @@ public final class ModelTopic {
                     || (left.isInSnapshot && !wasEverTiered());
             message.mayBeDestroyed |= !isSafe;
         });
+    }
+
+    /** Records a fault in one of several local versions of an offset. A cleaning's input may now be the only copy. */
+    public void mayUndoCleaning(int partition, long offset) {
+        Optional.ofNullable(log(partition).get(offset)).ifPresent(message -> message.isRemoved = false);
     }
 
     /** Records a fault in a partition's scheduled messages. The model does not know which file holds which. */
