@@ -188,7 +188,7 @@ class JobControlsTest extends WithRealBroker {
         commit(messages[7]);
         producer.send(Message.of("plain")).join();
         MemoryAccount metadata = broker.core().memory().account(Share.METADATA);
-        metadata.charge(metadata.limit() / 8 * 7);
+        metadata.charge(2 * metadata.limit());
 
         assertThat(sendAll(producer, 20, i -> messages[i]))
                 .filteredOn(each -> !each.duplicate())

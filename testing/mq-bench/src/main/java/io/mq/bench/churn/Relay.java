@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,7 +87,7 @@ final class Relay implements Closeable {
 
     /** Ends all open connections, unless the ending is left to the client. */
     void end(Ending ending) throws IOException {
-        for (Link link : links) {
+        for (Link link : List.copyOf(links)) {
             if (ending != Ending.CLEAN && links.remove(link)) {
                 link.client.close();
                 link.node.setSoLinger(ending == Ending.RESET, 0);
