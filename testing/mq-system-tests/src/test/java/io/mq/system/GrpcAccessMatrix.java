@@ -69,6 +69,8 @@ final class GrpcAccessMatrix {
             "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
             "PurgeTopic",
             "topic: 'orders' dry_run: true",
+            "PruneConsumerGroups",
+            "idle { seconds: 3600 } dry_run: true",
             "Transact",
             PUBLISH,
             "TransactStream",
