@@ -71,8 +71,8 @@ enum Flood {
     /** More than fit into the whole {@code metadata} share. */
     private static final int CLIENTS_MAX = 2240;
 
-    /** An earlier refusal is not that of a full share. */
-    private static final int CLIENTS_MIN = 20;
+    /** An earlier refusal is not that of a full part. A second flood gets half of what the first has left. */
+    private static final int CLIENTS_MIN = 10;
 
     private final String noun;
     private final int partitionCount;
