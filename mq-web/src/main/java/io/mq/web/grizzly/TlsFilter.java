@@ -102,7 +102,7 @@ public final class TlsFilter extends SSLBaseFilter {
         }
     }
 
-    /** Passes on a request that arrives in one read with a TLS 1.3 half-close. Grizzly would drop it. */
+    /** Forwards a request that arrives in one read with a TLS 1.3 half-close. Grizzly would drop it. */
     @Override
     protected NextAction unwrapAll(FilterChainContext filters, SSLConnectionContext ssl) throws SSLException {
         Object encrypted = filters.getMessage();
