@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -175,6 +176,9 @@ class ListenTest {
             assertThat(both.addresses())
                     .extracting(address -> address.getAddress().getHostAddress())
                     .containsExactly("0:0:0:0:0:0:0:1", "127.0.0.1");
+            assertThat(both.loadForwardingClasses())
+                    .as("a call that is forwarded over IPv6")
+                    .succeedsWithin(Duration.ofSeconds(ServerFixture.TIMEOUT_SECONDS));
             for (InetSocketAddress address : both.addresses()) {
                 assertThat(ServerFixture.queue(server.newChannel(address, builder -> {}))
                                 .listTopics(io.mq.proto.ListTopicsRequest.getDefaultInstance())

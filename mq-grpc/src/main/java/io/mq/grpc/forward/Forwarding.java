@@ -1,5 +1,6 @@
 package io.mq.grpc.forward;
 
+import com.google.common.net.UrlEscapers;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -194,11 +195,13 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
     }
 
     public ManagedChannel connect(NodeAddresses node, EventLoop loop) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + node.grpc());
+        // The brackets of an IPv6 address are not valid in a URI's path.
+        String target = "dns:///" + UrlEscapers.urlPathSegmentEscaper().escape(node.grpc());
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target);
         return tls.filter(context -> node.takesTls())
                 .map(builder::sslContext)
                 .orElseGet(builder::usePlaintext)
-                .proxyDetector(target -> null)
+                .proxyDetector(address -> null)
                 .directExecutor()
                 .offloadExecutor(lookups)
                 .eventLoopGroup(loop)
