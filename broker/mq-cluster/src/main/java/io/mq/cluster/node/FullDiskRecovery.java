@@ -34,7 +34,6 @@ final class FullDiskRecovery {
     /** Runs one step, and returns whether the log still waits for space. */
     boolean step() throws IOException {
         ShardReplica replica = components.replica();
-        replica.checkMetadata();
         if (!replica.isOutOfSpace()) {
             return false;
         }
@@ -42,10 +41,6 @@ final class FullDiskRecovery {
             LOG.log(Level.ERROR, "Shard {0}: {1}", replica.shard(), PROBLEM);
             closedNanos = OptionalLong.of(nanoClock.getAsLong());
             replica.suspend();
-        }
-        if (!replica.tryRestoreMetadata()) {
-            components.data().requestReserve();
-            return true;
         }
         if (nanoClock.getAsLong() - closedNanos.getAsLong() < DELAY.toNanos()
                 || components.fetcher().isFetching()) {
@@ -58,6 +53,6 @@ final class FullDiskRecovery {
         LOG.log(Level.INFO, "Reopening the Raft log of shard {0}: the disk has space again", replica.shard());
         closedNanos = OptionalLong.empty();
         replica.reopen();
-        return false;
+        return replica.isOutOfSpace();
     }
 }

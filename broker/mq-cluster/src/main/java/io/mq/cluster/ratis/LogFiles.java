@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratisfixes.VoteFile;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import java.io.IOException;
@@ -84,7 +85,12 @@ final class LogFiles {
 
     /** Like {@link #prepare(Path)}, for the directory of one closed log's segment files. */
     int prepareLog(Path current) throws IOException {
-        requireVote(current.resolve(MetadataFiles.VOTE));
+        requireVote(current.resolve(VoteFile.NAME));
+        Path configuration = current.resolve(MetadataFiles.CONFIGURATION);
+        if (isEmpty(configuration)) {
+            // A full disk has erased it. Ratis finds the configuration in the log.
+            disk.delete(configuration);
+        }
         List<Segment> segments = segments(current);
         int largest = 0;
         for (int i = 0; i < segments.size(); i++) {
@@ -197,15 +203,19 @@ final class LogFiles {
     }
 
     /**
-     * Fails if the file with the Raft term and vote is empty, which happens when Ratis writes it on a full disk. A node
+     * Fails if the file with the Raft term and vote is empty, as a full disk could leave it up to mq 0.5.0. A node
      * that has lost its vote could vote twice in one term.
      */
     private void requireVote(Path file) throws IOException {
-        if (MetadataFiles.isEmpty(disk, file)) {
+        if (isEmpty(file)) {
             throw new DamagedLogException(
                     "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
                             .formatted(file, ADVICE));
         }
+    }
+
+    private boolean isEmpty(Path file) throws IOException {
+        return disk.status(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
     private int prepare(Segment segment, boolean isNewest) throws IOException {

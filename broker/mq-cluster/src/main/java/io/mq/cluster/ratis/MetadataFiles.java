@@ -1,63 +1,97 @@
 package io.mq.cluster.ratis;
 
+import static org.assertj.core.api.Assertions.entry;
+
+import io.mq.cluster.ratisfixes.VoteFile;
 import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFullException;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.Properties;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/**
- * The files in which Ratis stores a replica's vote and its Raft configuration. On a full disk, Ratis replaces them with
- * empty files, so they must be restored from memory.
- *
- * @param current the directory of the log's segment files
- * @param configuration the last configuration entry that was applied since the log was opened
- */
-record MetadataFiles(Disk disk, Path current, Optional<LogEntryProto> configuration) {
+/** The small files of an open Raft log: its vote, its configuration and its {@link TermHistory}. */
+final class MetadataFiles {
 
-    static final String VOTE = "raft-meta";
     static final String CONFIGURATION = "raft-meta.conf";
 
-    static boolean isEmpty(Disk disk, Path file) throws IOException {
-        return disk.status(file).filter(found -> found.bytes() == 0).isPresent();
+    private final Disk disk;
+    private final Path configuration;
+    private final TermHistory terms;
+    private final Consumer<IOException> onFailure;
+
+    private MetadataFiles(Disk disk, Path configuration, TermHistory terms, Consumer<IOException> onFailure) {
+        this.disk = disk;
+        this.configuration = configuration;
+        this.terms = terms;
+        this.onFailure = onFailure;
     }
 
-    boolean areErased() throws IOException {
-        return isEmpty(disk, current.resolve(VOTE)) || isConfigurationErased();
+    /**
+     * @param applied the last entry that the replica has applied
+     * @param onFailure receives every failed write, and must have the log reopened
+     */
+    static MetadataFiles open(
+            Disk disk, RaftStorage storage, Path termsFile, TermIndex applied, Consumer<IOException> onFailure)
+            throws IOException {
+        VoteFile.install(storage, disk, onFailure);
+        TermHistory terms = TermHistory.open(disk, termsFile);
+        try {
+            terms.recordTerm(applied.getTerm(), applied.getIndex());
+        } catch (DiskFullException e) {
+            // The node must start nevertheless. Its log waits for space.
+            onFailure.accept(e);
+        }
+        return new MetadataFiles(
+                disk, storage.getStorageDir().getCurrentDir().toPath().resolve(CONFIGURATION), terms, onFailure);
     }
 
-    private boolean isConfigurationErased() throws IOException {
-        return configuration.isPresent() && isEmpty(disk, current.resolve(CONFIGURATION));
+    OptionalLong termOf(long index) {
+        return terms.termOf(index);
     }
 
-    /** Durably restores the empty files. The replica's log must be closed. */
-    void restore(Division replica) throws IOException {
-        // Ratis grants votes under this lock, and a request may have arrived just before the log was closed.
-        synchronized (replica) {
-            if (isEmpty(disk, current.resolve(VOTE))) {
-                // The previous vote is still valid, because Ratis sends none before it is stored.
-                disk.replace(
-                        current.resolve(VOTE),
-                        encode(replica.getRaftStorage().getMetadataFile().getMetadata()));
+    void recordTerm(long term, long index) {
+        try {
+            terms.recordTerm(term, index);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /**
+     * Stores a configuration unless Ratis has done so. Ratis ignores a failed write, which leaves an old or empty file.
+     *
+     * @throws UncheckedIOException if this write fails too. That stops the replica before the entry, which therefore
+     *     stays in the log.
+     */
+    void requireStored(LogEntryProto entry) {
+        try {
+            if (storedIndex() < entry.getIndex()) {
+                disk.replace(configuration, entry.toByteArray());
             }
-        }
-        if (isConfigurationErased()) {
-            disk.replace(
-                    current.resolve(CONFIGURATION), configuration.orElseThrow().toByteArray());
+        } catch (IOException e) {
+            throw failed(e);
         }
     }
 
-    private static byte[] encode(RaftStorageMetadata vote) throws IOException {
-        Properties properties = new Properties();
-        properties.setProperty("term", Long.toString(vote.getTerm()));
-        properties.setProperty("votedFor", vote.getVotedFor().toString());
-        StringWriter text = new StringWriter();
-        properties.store(text, "");
-        return text.toString().getBytes(StandardCharsets.UTF_8);
+    private long storedIndex() throws IOException {
+        try {
+            LogEntryProto stored = LogEntryProto.parseFrom(Files.readAllBytes(configuration));
+            return stored.hasConfigurationEntry() ? stored.getIndex() : -1;
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return -1;
+        }
+    }
+
+    private UncheckedIOException failed(IOException e) {
+        onFailure.accept(e);
+        return new UncheckedIOException(e);
     }
 }

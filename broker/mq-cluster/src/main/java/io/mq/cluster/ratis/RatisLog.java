@@ -106,6 +106,11 @@ final class RatisLog implements RaftLog {
         return stateMachine;
     }
 
+    /** Returns whether reopening has begun and not succeeded. Ratis may not know the log meanwhile. */
+    boolean isReopening() {
+        return isReopening;
+    }
+
     /** Records that Ratis has reopened this log. */
     void reopened() {
         isReopening = false;

@@ -8,6 +8,7 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.Failures;
 import io.mq.core.file.Disk;
+import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class RatisNode implements Closeable {
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Disk disk;
+    private final Disk metadataDisk;
     private final RatisConfig config;
     private final StateMachine.DataApi beforeFsync;
     private final ClientId client = ClientId.randomId();
@@ -76,11 +78,12 @@ public final class RatisNode implements Closeable {
     }
 
     public RatisNode(RatisConfig config, Disk disk) {
-        this(config, disk, StateMachine.DataApi.DEFAULT);
+        this(config, disk, new NioDisk(), StateMachine.DataApi.DEFAULT);
     }
 
     /** @param beforeFsync called before each fsync of a log's segment files */
-    RatisNode(RatisConfig config, Disk disk, StateMachine.DataApi beforeFsync) {
+    RatisNode(RatisConfig config, Disk disk, Disk metadataDisk, StateMachine.DataApi beforeFsync) {
+        this.metadataDisk = metadataDisk;
         this.disk = disk;
         this.config = config;
         this.beforeFsync = beforeFsync;
@@ -111,6 +114,7 @@ public final class RatisNode implements Closeable {
                     events,
                     sent,
                     route.filter(ProposalRoute::forwardsPublishes).isPresent(),
+                    metadataDisk,
                     terms,
                     contents,
                     new CheckpointPosition(position)));
@@ -227,6 +231,11 @@ public final class RatisNode implements Closeable {
     /** Returns the call id for this node's next administrative Ratis request. */
     long nextCall() {
         return calls.getAndIncrement();
+    }
+
+    /** Returns the directory of a shard's Raft log, whether or not the log is open. */
+    Path directory(String shard) {
+        return config.logs().resolve(group(shard).getUuid().toString());
     }
 
     /** Builds the header of a request from one replica to another. */

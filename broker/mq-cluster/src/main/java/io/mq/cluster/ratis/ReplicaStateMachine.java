@@ -6,6 +6,7 @@ import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.cluster.ratisfixes.ReplicationHooks;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFullException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.Proposal;
 import io.mq.core.journal.RaftLog.Replica;
@@ -56,6 +57,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      * @param events receives the log's events
      * @param sent the proposals forwarded to leaders on other nodes
      * @param followersAwaitCommits whether clients connected to followers may be waiting for commits
+     * @param metadataDisk writes the {@link MetadataFiles}
      * @param termsFile the file of the {@link TermHistory}
      * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
@@ -65,6 +67,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             ShardEvents events,
             SentProposals sent,
             boolean followersAwaitCommits,
+            Disk metadataDisk,
             Path termsFile,
             EntryContents contents,
             CheckpointPosition checkpoint) {}
@@ -82,12 +85,12 @@ final class ReplicaStateMachine extends BaseStateMachine
     /** One callback per follower that wakes its log appender. Empty unless this replica is the leader. */
     private final Set<Runnable> followers = new CopyOnWriteArraySet<>();
 
-    /** This field and {@link #division} are null until Ratis opens the log. */
-    private volatile TermHistory terms;
+    /** This field and the next two are null until Ratis opens the log. */
+    private volatile RaftStorage storage;
+
+    private volatile MetadataFiles metadata;
 
     private volatile Division division;
-
-    private volatile Optional<LogEntryProto> configuration = Optional.empty();
 
     /** Whether this node is closing the log deliberately. */
     private volatile boolean isClosing;
@@ -122,6 +125,7 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+        this.storage = storage;
         getLifeCycle()
                 .startAndTransition(
                         () -> {
@@ -134,13 +138,27 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     /** Aligns the segment files and the applied index with the checkpoint, just before Ratis opens the log. */
     private void prepare(RaftStorage storage) throws IOException {
-        Disk disk = new NioDisk();
+
         Path current = storage.getStorageDir().getCurrentDir().toPath();
-        new LogFiles(disk).fitToCheckpoint(current, checkpoint.durable());
+        new LogFiles(new NioDisk()).fitToCheckpoint(current, checkpoint.durable());
         TermIndex held = checkpoint.resumeAfter(getLastAppliedTermIndex());
         setLastAppliedTermIndex(held);
-        terms = TermHistory.open(disk, context.termsFile);
-        recordTerm(held.getTerm(), held.getIndex());
+        metadata = MetadataFiles.open(context.metadataDisk, storage, context.termsFile, held, this::onMetadataFailure);
+    }
+
+    private void onMetadataFailure(IOException e) {
+        if (DiskFullException.isDiskFull(e, context.termsFile)) {
+            outOfSpace();
+        } else {
+            onAppendFailure(e);
+        }
+    }
+
+    /** Releases the lock on the log's directory, which Ratis keeps if it fails to open the log. */
+    void unlock() throws IOException {
+        if (storage != null) {
+            storage.close();
+        }
     }
 
     @Override
@@ -200,7 +218,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
         apply(position, transaction);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        recordTerm(position.term(), position.index());
+        metadata.recordTerm(position.term(), position.index());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
@@ -252,7 +270,9 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     /** Records that Ratis has reopened the log with this state machine, which was created by {@link #next}. */
     void opened() {
-        context.sent.resume();
+        if (!isOutOfSpace) {
+            context.sent.resume();
+        }
         isOpened = true;
     }
 
@@ -304,7 +324,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      */
     @Override
     public long takeSnapshot() {
-        return checkpoint.takeSnapshot(getLastAppliedTermIndex().getIndex(), terms::termOf);
+        return checkpoint.takeSnapshot(getLastAppliedTermIndex().getIndex(), metadata::termOf);
     }
 
     /** Records that this node is closing the log deliberately. */
@@ -323,20 +343,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
-        recordTerm(term, index);
-    }
-
-    private void recordTerm(long term, long index) {
-        try {
-            if (index >= 0) {
-                terms.recordTerm(term, index);
-            }
-        } catch (IOException e) {
-            if (WriteFailures.isOutOfSpace(e, context.termsFile)) {
-                outOfSpace();
-            }
-            throw new UncheckedIOException(e);
-        }
+        metadata.recordTerm(term, index);
     }
 
     /**
@@ -355,7 +362,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             return latest;
         }
         long last = log.getRaftLog().getStartIndex() - 1;
-        OptionalLong term = terms.termOf(last);
+        OptionalLong term = metadata.termOf(last);
         return term.isEmpty() || last >= latest.getIndex()
                 ? latest
                 : CheckpointPosition.snapshot(TermIndex.valueOf(term.getAsLong(), last));
@@ -401,17 +408,12 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto changed) {
-        configuration = Optional.of(LogEntryProto.newBuilder()
+        metadata.requireStored(LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
                 .setConfigurationEntry(changed)
                 .build());
         context.events.changed();
-    }
-
-    /** Returns the last configuration entry that this state machine has applied. */
-    Optional<LogEntryProto> configuration() {
-        return configuration;
     }
 
     /**
@@ -453,7 +455,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             return null;
         }
         checkpoint.advance(position);
-        recordTerm(position.term(), position.index());
+        metadata.recordTerm(position.term(), position.index());
         return TermIndex.valueOf(position.term(), position.index());
     }
 
@@ -493,7 +495,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     /** Rejects requests and proposals until the log is reopened. */
-    void outOfSpace() {
+    private void outOfSpace() {
         isOutOfSpace = true;
         context.sent.suspend("this node's disk is full");
         context.events.changed();

@@ -1,7 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.core.error.Deadlines;
-import io.mq.core.file.DiskFullException;
+import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.RaftLog;
 import java.io.IOException;
@@ -53,6 +53,9 @@ public final class ShardReplica {
     private final RatisNode node;
     private final String shard;
 
+    /** Whether a full disk has kept the log from reopening. */
+    private volatile boolean isReopenRefused;
+
     public ShardReplica(RatisNode node, String shard) {
         this.node = node;
         this.shard = shard;
@@ -66,9 +69,10 @@ public final class ShardReplica {
      * Returns whether this node has a replica of the shard, even if the leader has not added it to the Raft group yet.
      */
     public boolean exists() {
-        if (!node.isStarted()) {
-            return false;
-        }
+        return node.isStarted() && (node.log(shard).isReopening() || hasDivision());
+    }
+
+    private boolean hasDivision() {
         RaftGroupId group = node.group(shard);
         for (RaftGroupId found : node.server().getGroupIds()) {
             if (found.equals(group)) {
@@ -83,7 +87,7 @@ public final class ShardReplica {
      * count this replica as a member.
      */
     public boolean isOpen() throws IOException {
-        return !division().getInfo().getLifeCycleState().isClosingOrClosed();
+        return hasDivision() && !division().getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
     /**
@@ -93,7 +97,7 @@ public final class ShardReplica {
     public Optional<String> whyToReopen() {
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
         Optional<Throwable> appendsEnded = stateMachine.appendFailure();
-        if (stateMachine.isOutOfSpace()) {
+        if (isOutOfSpace() || node.log(shard).isReopening()) {
             return Optional.empty();
         } else if (stateMachine.isRejectedAsVoter()) {
             return Optional.of("other replicas report that this replica is not a voter");
@@ -147,40 +151,11 @@ public final class ShardReplica {
 
     /** Returns whether a full disk has stopped the Raft log. The replica then rejects requests until {@link #reopen}. */
     public boolean isOutOfSpace() {
-        return node.log(shard).stateMachine().isOutOfSpace();
-    }
-
-    /** Stops the log if a full disk has emptied the {@link MetadataFiles}, which Ratis does not report. */
-    public void checkMetadata() throws IOException {
-        ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
-        if (stateMachine.isTakingRequests() && metadataFiles().areErased()) {
-            stateMachine.outOfSpace();
-        }
-    }
-
-    /** Restores the metadata of a suspended log, without which the node cannot start. Returns false if there is no space. */
-    public boolean tryRestoreMetadata() throws IOException {
-        try {
-            metadataFiles().restore(division());
-            return true;
-        } catch (DiskFullException e) {
-            return false;
-        }
+        return isReopenRefused || node.log(shard).stateMachine().isOutOfSpace();
     }
 
     public boolean hasSpaceToReopen() throws IOException {
-        return new NioDisk().usableBytes(segmentDirectory()) >= REOPEN_BYTES_MIN;
-    }
-
-    private MetadataFiles metadataFiles() throws IOException {
-        return new MetadataFiles(
-                new NioDisk(),
-                segmentDirectory(),
-                node.log(shard).stateMachine().configuration());
-    }
-
-    private Path segmentDirectory() throws IOException {
-        return division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        return new NioDisk().usableBytes(node.directory(shard)) >= REOPEN_BYTES_MIN;
     }
 
     /** Closes the Raft log until {@link #reopen}, so that this replica neither leads nor starts elections. */
@@ -190,26 +165,38 @@ public final class ShardReplica {
         log.stateMachine().appends().failUnfinished("the log was closed");
     }
 
-    /** Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. */
+    /**
+     * Closes and reopens this replica's Raft log. Entries that were already applied are not applied again. If the disk is
+     * full, the log stays closed and {@link #isOutOfSpace} is true.
+     */
     public void reopen() throws IOException {
         RaftServer server = node.server();
         RaftGroup group = RaftGroup.valueOf(node.group(shard));
         RatisLog log = node.log(shard);
-        Optional<Path> unverified = isOutOfSpace() ? Optional.of(segmentDirectory()) : Optional.empty();
+        Path current = node.directory(shard).resolve("current");
+        boolean isUnverified = isOutOfSpace();
         log.reopening();
         try {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
-                require(server.groupManagement(GroupManagementRequest.newRemove(
-                        node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
-                if (unverified.isPresent()) {
+                if (hasDivision()) {
+                    require(server.groupManagement(GroupManagementRequest.newRemove(
+                            node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
+                }
+                if (isUnverified) {
                     // As after a crash, the last entries may be torn or not fsynced.
-                    new LogFiles(new NioDisk()).prepareLog(unverified.get());
+                    new LogFiles(new NioDisk()).prepareLog(current);
                 }
                 require(server.groupManagement(
                         GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, false)));
             });
+            isReopenRefused = false;
             log.reopened();
         } catch (IOException | RuntimeException e) {
+            isReopenRefused = !hasDivision() && WriteFailures.isOutOfSpace(e, current);
+            if (isReopenRefused) {
+                log.stateMachine().unlock();
+                return;
+            }
             // Fail the replica instead of retrying. Ratis may still have the log's files open, so only a restart of the
             // node can recover.
             log.stateMachine().failed(e);
@@ -229,8 +216,19 @@ public final class ShardReplica {
 
     private void begin(RaftGroup group) throws IOException {
         RaftServer server = node.server();
-        require(server.groupManagement(
-                GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, true)));
+        Disk disk = new NioDisk();
+        Path directory = node.directory(shard);
+        boolean isNew = !disk.exists(directory);
+        try {
+            require(server.groupManagement(
+                    GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, true)));
+        } catch (IOException e) {
+            // A full disk leaves a partly formatted directory, which Ratis would neither format again nor open.
+            if (isNew && !hasDivision()) {
+                disk.deleteTree(directory);
+            }
+            throw e;
+        }
     }
 
     private void require(RaftClientReply reply) throws IOException {

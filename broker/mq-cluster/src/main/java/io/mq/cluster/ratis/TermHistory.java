@@ -62,7 +62,7 @@ final class TermHistory {
      */
     void recordTerm(long term, long index) throws IOException {
         Map.Entry<Long, Long> last = terms.lastEntry();
-        if (last == null || (last.getKey() < index && last.getValue() != term)) {
+        if (last == null ? index >= 0 : last.getKey() < index && last.getValue() != term) {
             terms.put(index, term);
             if (terms.size() > TERMS_MAX) {
                 terms.pollFirstEntry();

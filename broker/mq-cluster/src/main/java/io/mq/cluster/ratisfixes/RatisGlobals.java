@@ -90,8 +90,8 @@ public final class RatisGlobals {
                 .toList();
     }
 
-    /** Reads a private field, because neither Ratis nor gRPC has a method that stops these threads. */
-    private static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
+    /** Reads a private field of Ratis or its gRPC. */
+    static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
         Field field = type.getDeclaredField(name);
         field.setAccessible(true);
         return field.get(owner);

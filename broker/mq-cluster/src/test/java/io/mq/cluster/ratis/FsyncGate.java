@@ -1,6 +1,13 @@
 package io.mq.cluster.ratis;
 
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
+import io.mq.core.file.DiskFullException;
+import io.mq.core.file.ForwardingDisk;
+import io.mq.core.file.NioDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.statemachine.StateMachine;
@@ -21,6 +28,27 @@ final class FsyncGate implements StateMachine.DataApi {
 
     /** Guarded by {@code this}. */
     private String error = "Input/output error";
+
+    /** Whether {@link #metadataDisk} is full. */
+    volatile boolean refusesMetadata;
+
+    /** Returns a disk for the log's {@link MetadataFiles}. */
+    Disk metadataDisk() {
+        return new ForwardingDisk(new NioDisk()) {
+            @Override
+            protected DiskFile opened(Path path, DiskFile file) {
+                return new ForwardingFile(file) {
+                    @Override
+                    public int write(ByteBuffer source, long position) throws IOException {
+                        if (refusesMetadata) {
+                            throw new DiskFullException(path, new IOException("No space left on device"));
+                        }
+                        return super.write(source, position);
+                    }
+                };
+            }
+        };
+    }
 
     /** Blocks all later fsyncs. */
     synchronized void shut() {

@@ -323,7 +323,7 @@ final class ReplicaGroup implements Closeable {
                 1,
                 electionTimeout,
                 certificates);
-        RatisNode node = new RatisNode(ratis, NioDisk.withDirectIo(bytes -> {}), gate);
+        RatisNode node = new RatisNode(ratis, NioDisk.withDirectIo(bytes -> {}), gate.metadataDisk(), gate);
         RecordingStateMachine machine = new RecordingStateMachine();
         JournalCounts counts = new JournalCounts();
         ShardReplica shard = new ShardReplica(node, SingleReplica.SHARD);

@@ -2,13 +2,16 @@ package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
+import io.mq.cluster.ratisfixes.VoteFile;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.DiskFullException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.journal.RaftJournalConfig;
@@ -20,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -32,7 +34,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -327,26 +331,69 @@ class ReplicaSafetyTest {
     }
 
     @Test
-    void metadataThatAFullDiskHasErasedIsRestored() throws IOException {
+    void voteSurvivesAFullDiskAndARestart() throws IOException {
+        Replica leader = group.leader();
+        Replica full = quietFollowerOf(leader);
+        long term = full.termOnDisk();
+        full.gate().refusesMetadata = true;
+        group.stop(leader);
+        await().atMost(SOON).until(full.shard()::isOutOfSpace);
+
+        group.stop(full);
+        assertThat(PropertiesFile.read(new NioDisk(), fileOf(full, "current/" + VoteFile.NAME)))
+                .hasEntrySatisfying(
+                        "term",
+                        stored -> assertThat(Long.parseLong((String) stored)).isGreaterThanOrEqualTo(term));
+        group.start(full.id());
+        submit(group.leader(), "after");
+        group.awaitAgreement("after");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void logReopensAtTheNextAttemptIfTheDiskWasFullAtTheFirst() throws IOException {
         Replica full = quietFollowerOf(group.leader());
-        RaftStorage storage = full.division().getRaftStorage();
-        Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(MetadataFiles.VOTE);
-        Properties vote = PropertiesFile.read(new NioDisk(), file);
-        Path configurationFile = file.resolveSibling(MetadataFiles.CONFIGURATION);
-        byte[] configuration = Files.readAllBytes(configurationFile);
-        Files.write(file, new byte[0]);
-        Files.write(configurationFile, new byte[0]);
-
-        full.shard().checkMetadata();
-        assertThat(full.shard().isOutOfSpace()).isTrue();
         full.shard().suspend();
-        assertThat(full.shard().tryRestoreMetadata()).isTrue();
-        assertThat(PropertiesFile.read(new NioDisk(), file)).isEqualTo(vote);
-        assertThat(configurationFile).hasBinaryContent(configuration);
+        Path lock = fileOf(full, "in_use.lock");
+        Files.delete(lock);
+        Files.createSymbolicLink(lock, Path.of("/dev/full"));
+        full.shard().reopen();
+        assertThat(full.shard().exists()).isTrue();
+        assertThat(full.shard().isOutOfSpace()).isTrue();
 
+        Files.delete(lock);
+        full.shard().suspend();
+        full.shard().reopen();
+        assertThat(full.shard().isOutOfSpace()).isFalse();
+        submit(group.leader(), "after");
+        group.awaitAgreement("after");
+    }
+
+    @Test
+    void configurationThatAFullDiskHasErasedIsStoredAgain() throws IOException {
+        Replica full = quietFollowerOf(group.leader());
+        Path file = fileOf(full, "current/" + MetadataFiles.CONFIGURATION);
+        LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+        StateMachine.EventApi events = full.division().getStateMachine().event();
+        Runnable apply = () ->
+                events.notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
+        Files.write(file, new byte[0]);
+
+        full.gate().refusesMetadata = true;
+        assertThatThrownBy(apply::run).hasCauseInstanceOf(DiskFullException.class);
+        assertThat(full.shard().isOutOfSpace()).isTrue();
+        full.gate().refusesMetadata = false;
+        apply.run();
+        assertThat(file).hasBinaryContent(entry.toByteArray());
+
+        full.shard().suspend();
         full.shard().reopen();
         submit(group.leader(), "after");
         group.awaitAgreement("after");
+    }
+
+    private static Path fileOf(Replica replica, String name) {
+        return replica.node().directory(SingleReplica.SHARD).resolve(name);
     }
 
     /** Returns an idle follower, after all replicas have applied "before". */

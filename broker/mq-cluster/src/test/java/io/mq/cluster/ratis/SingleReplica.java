@@ -58,6 +58,7 @@ final class SingleReplica {
                         Duration.ofMillis(100),
                         Optional.empty()),
                 new NioDisk(),
+                gate.metadataDisk(),
                 gate);
         journal = RaftJournal.open(
                 config,
