@@ -74,6 +74,7 @@ public class HttpServerListener implements ServletContextListener {
         filter.setAsyncSupported(true);
         filter.addMappingForUrlPatterns(
                 EnumSet.of(DispatcherType.REQUEST, DispatcherType.ASYNC), /* isMatchAfter= */ false, "/*");
+        StartupReport.started("web", "true");
     }
 
     @Override

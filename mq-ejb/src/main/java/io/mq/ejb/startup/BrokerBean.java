@@ -14,6 +14,7 @@ import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
 import io.mq.core.config.StorageSettings;
@@ -179,7 +180,8 @@ public class BrokerBean {
             ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());
             return Broker.open(config, platform, DerbyCheckpointStore::open);
         }
-        node = new ClusterNode(cluster.get(), JGroupsPeers::connect);
+        boolean usesKafka = configuration.get(KafkaSettings.ADDR).isPresent();
+        node = new ClusterNode(cluster.get(), JGroupsPeers::connect, () -> StartupReport.isComplete(usesKafka));
         return Broker.open(config, platform, DerbyCheckpointStore::open, node);
     }
 

@@ -46,7 +46,7 @@ class FullDiskTest {
             assertThat(cluster.node("n1").broker().cluster().transfer("0", "n1"))
                     .failsWithin(SOON)
                     .withThrowableThat()
-                    .withMessageContaining("node 'n1' has a full or slow disk");
+                    .withMessageContaining("has a full or slow disk");
             stoppingLeaderHandsOverToTheNodeWithDiskSpace(cluster);
             onlyDeletionsSucceedWhileTheMajorityNeedsTheFullNode(cluster);
         }

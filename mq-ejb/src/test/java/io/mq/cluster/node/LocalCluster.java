@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -62,6 +63,7 @@ final class LocalCluster implements Closeable {
 
     private final Map<String, String> moreSettings = new TreeMap<>();
     private final Map<String, Duration> clockSkews = new ConcurrentHashMap<>();
+    private final Set<String> starting = ConcurrentHashMap.newKeySet();
     private OptionalInt shards;
 
     private LocalCluster(int shards) {
@@ -104,6 +106,16 @@ final class LocalCluster implements Closeable {
         start(nodeId, data, disk, SNAPSHOT_BYTES_PER_SECOND);
     }
 
+    /** Starts a node whose application keeps starting until {@link #finishStart}. */
+    void beginStart(String nodeId, Path data) {
+        starting.add(nodeId);
+        start(nodeId, data);
+    }
+
+    void finishStart(String nodeId) {
+        starting.remove(nodeId);
+    }
+
     void startThrottled(String nodeId, Path data, long snapshotBytesPerSecond) {
         start(nodeId, data, new NioDisk(), snapshotBytesPerSecond);
     }
@@ -131,7 +143,9 @@ final class LocalCluster implements Closeable {
         ClusterConfig config = ClusterConfigs.withSnapshotBytesPerSecond(
                 ClusterConfigs.withShards(plain, shards), snapshotBytesPerSecond);
         ClusterNode clusterNode = new ClusterNode(
-                ClusterConfigs.withZone(config, moreSettings.getOrDefault("mq.cluster.zone", "")), network);
+                ClusterConfigs.withZone(config, moreSettings.getOrDefault("mq.cluster.zone", "")),
+                network,
+                () -> !starting.contains(nodeId));
         BrokerMetrics metrics = new BrokerMetrics();
         BrokerPlatform real = BrokerPlatform.real(metrics);
         BrokerPlatform platform = new BrokerPlatform(

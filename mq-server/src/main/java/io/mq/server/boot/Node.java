@@ -6,6 +6,7 @@ import io.mq.server.deploy.UserArchives;
 import io.mq.server.deploy.WebApplication;
 import io.mq.server.runtime.RuntimeDirectory;
 import io.mq.server.runtime.StartupFailedException;
+import io.mq.server.runtime.StartupReport;
 import io.mq.server.runtime.StopSignal;
 import java.io.Closeable;
 import java.io.IOException;
@@ -59,6 +60,7 @@ public final class Node {
             if (!signal.isReceived()) {
                 // The boot creates more garbage than hours of normal operation. A GC now returns that memory to the OS.
                 System.gc();
+                StartupReport.complete();
                 StartupBanner.print(
                         out, version, http, archives.applications(), Duration.ofNanos(System.nanoTime() - start));
                 signal.await();

@@ -21,6 +21,11 @@ public final class StartupReport {
         }
     }
 
+    /** Tells the application that the boot is over, so that a cluster node may be given shards. */
+    public static void complete() {
+        System.setProperty(PREFIX + "complete", "true");
+    }
+
     public static Optional<String> find(String fact) {
         return Optional.ofNullable(System.getProperty(PREFIX + fact));
     }

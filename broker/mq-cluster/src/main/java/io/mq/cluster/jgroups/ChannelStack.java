@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.XmlConfigurator;
+import org.jgroups.protocols.FailureDetection;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.pbcast.GMS;
 
@@ -41,6 +42,12 @@ final class ChannelStack {
         GMS membership = channel.getProtocolStack().findProtocol(GMS.class);
         if (membership != null) {
             membership.setMembershipChangePolicy(new LargestViewFirst());
+        }
+        FailureDetection heartbeats = channel.getProtocolStack().findProtocol(FailureDetection.class);
+        if (heartbeats != null && config.stack().isEmpty()) {
+            // The coordinator replaces a leader that leaves the view, which would cut a long election timeout short.
+            heartbeats.setTimeout(Math.max(
+                    heartbeats.getTimeout(), 2 * config.electionTimeout().toMillis()));
         }
         setSockets(channel, config.certificates());
         return channel;

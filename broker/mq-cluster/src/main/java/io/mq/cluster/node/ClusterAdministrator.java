@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ElectionTimeout;
+import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.broker.client.ClientDescription;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -29,7 +30,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Runs an operator's cluster commands by sending requests to the affected nodes. Each command first checks the current
@@ -59,6 +59,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    private final ElectionTimeout election;
     private final ExecutorService operations;
 
     private record Connection(Peers peers, Supplier<NodeInfo> self) {}
@@ -66,7 +67,8 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
     /** Null until this node has connected to the other nodes. */
     private volatile Connection connection;
 
-    ClusterAdministrator() {
+    ClusterAdministrator(ElectionTimeout election) {
+        this.election = election;
         this.operations = ClusterThreads.boundedPool("mq-cluster-operations", THREADS, WAITING_MAX);
     }
 
@@ -76,7 +78,8 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     @Override
     public CompletableFuture<ClusterDescription> describe() {
-        return submit(() -> observeCluster().description());
+        // The overview waits for this, so a slow node is reported as silent instead of being awaited.
+        return submit(() -> observeCluster(TIMEOUT).description());
     }
 
     /**
@@ -225,11 +228,11 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
     }
 
     private void handOverFrom(ObservedCluster observed, String shard, String voter) {
-        Set<String> answering =
-                observed.states().keySet().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
-        String next = observed.shard(shard)
-                .flatMap(status -> status.mostUpToDateVoter(answering))
-                .orElseThrow(() -> notReady("no follower is known to have caught up with the leader"));
+        String next = pollUntil(observed, now -> now.successor(shard).isPresent(), CATCH_UP_TIMEOUT)
+                .successor(shard)
+                .orElseThrow(() ->
+                        notReady("no other voter is ready to lead shard %s; 'mq cluster describe' shows their problems"
+                                .formatted(shard)));
         handOver(observed, shard, next);
         awaitCondition(
                 after -> hasReadyLeader(after, shard, leader -> !leader.peerId().equals(voter)),
@@ -237,7 +240,20 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
     }
 
     private void handOver(ObservedCluster observed, String shard, String peerId) {
-        ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), COMMIT_TIMEOUT);
+        try {
+            ask(leader(observed, shard).nodeId(), new NodeRequest.HandOver(shard, peerId), COMMIT_TIMEOUT);
+        } catch (BrokerException e) {
+            // A slow target may start its election only after the leader has stopped waiting for it.
+            Predicate<ObservedCluster> isDone = now -> now.leader(shard)
+                    .filter(node -> node.peerId().equals(peerId))
+                    .isPresent();
+            ObservedCluster after =
+                    ShardMembership.isTimeout(e) ? pollUntil(observed, isDone, CATCH_UP_TIMEOUT) : observeCluster();
+            // During an election, the caller waits for the outcome.
+            if (after.leader(shard).isPresent() && !isDone.test(after)) {
+                throw e;
+            }
+        }
     }
 
     @Override
@@ -262,9 +278,11 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
             if (next.isDraining()) {
                 throw notReady("node '%s' is draining; resume it first".formatted(nodeId));
             }
-            if (!next.isFit()) {
+            // A node announces its readiness a moment after its health check passes.
+            observed = pollUntil(observed, now -> now.isFit(nodeId), CATCH_UP_TIMEOUT);
+            if (!observed.isFit(nodeId)) {
                 throw notReady(
-                        "node '%s' has a full or slow disk, is lagging, or has a failed replica; 'mq cluster describe' shows its problems"
+                        "node '%s' is not ready to lead: it is still starting or catching up, has a full or slow disk, is lagging, or has a failed replica; retry once it has started and 'mq cluster describe' shows no problem for it"
                                 .formatted(nodeId));
             }
             if (!leader(observed, shard).nodeId().equals(nodeId)) {
@@ -309,6 +327,10 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
     }
 
     private ObservedCluster observeCluster() {
+        return observeCluster(election.extend(TIMEOUT));
+    }
+
+    private ObservedCluster observeCluster(Duration timeout) {
         Connection current = connection;
         if (current == null) {
             throw BrokerException.notLeading("this node is not connected to its cluster yet; retry");
@@ -316,7 +338,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
         NodeInfo self = current.self.get();
         List<NodeInfo> present = current.peers.present();
         Map<NodeInfo, NodeState> states =
-                NodePoll.of(current.peers, present, new NodeRequest.AskState(), TIMEOUT, NodeState::decode);
+                NodePoll.of(current.peers, present, new NodeRequest.AskState(), timeout, NodeState::decode);
         return new ObservedCluster(self, present, states);
     }
 
@@ -361,7 +383,7 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     /** Returns the first observation that meets the condition, or the last one before the timeout. */
     private ObservedCluster pollUntil(ObservedCluster first, Predicate<ObservedCluster> condition, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        long end = System.nanoTime() + election.extend(timeout).toNanos();
         ObservedCluster observed = first;
         while (!condition.test(observed) && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -372,8 +394,10 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
 
     private void ask(String nodeId, NodeRequest request, Duration timeout) {
         try {
-            var unused =
-                    connection.peers.ask(nodeId, request.encoded(), timeout).join();
+            var unused = connection
+                    .peers
+                    .ask(nodeId, request.encoded(), election.extend(timeout))
+                    .join();
         } catch (CompletionException e) {
             throw notReady("the request to node '%s' failed: %s; describe the cluster, then retry"
                     .formatted(nodeId, e.getCause().getMessage()));

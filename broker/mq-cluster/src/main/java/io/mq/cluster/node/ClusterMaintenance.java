@@ -59,13 +59,16 @@ final class ClusterMaintenance {
     /** The peer ids of the other nodes that were reachable in the previous step. */
     private Set<String> previouslyReachable = Set.of();
 
-    /** Those of them that were healthy enough to lead. */
+    /** Those of them that reported no failed or lagging replica. */
     private Set<String> previouslyFit = Set.of();
 
     /** The reachable peers to which a Ratis connection has already been opened. */
     private final Set<String> connected = new HashSet<>();
 
     private Optional<String> fullVoter = Optional.empty();
+
+    /** Readiness ends when no shard has a leader, which is just when the coordinator needs a node to nominate. */
+    private boolean hasBeenReady;
 
     private volatile NodeInfo self;
 
@@ -91,23 +94,24 @@ final class ClusterMaintenance {
         this.directory = directory;
         this.ratis = ratis;
         this.shards = shardComponents.stream()
-                .map(components -> new ReplicaMaintenance(components, peers, nanoClock))
+                .map(components -> new ReplicaMaintenance(components, peers, ratis.electionTimeout(), nanoClock))
                 .toList();
         this.links = new RatisConnections(ratis, shardComponents.get(0).shard());
         this.peers = peers;
         this.self = self;
         this.identity = identity;
-        this.coordinator = new LeaderCoordinator(peers, task, nanoClock);
+        this.coordinator = new LeaderCoordinator(peers, ratis.electionTimeout(), task, nanoClock);
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.peerStates = new PeerStates(peers, nanoClock);
-        this.removal = new RemovalDetector(peers, nanoClock);
+        this.removal = new RemovalDetector(peers, ratis.electionTimeout(), nanoClock);
     }
 
-    /** @param isStorageHealthy whether this node's storage is healthy enough for it to lead */
-    void step(boolean isStorageHealthy, FsyncLatency disk) throws IOException {
+    /** @param canServe whether this node has finished starting, and its storage is healthy enough for it to lead */
+    void step(boolean canServe, FsyncLatency disk) throws IOException {
         // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
         boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isFetchingSnapshot);
-        updateFitness(isStorageHealthy && !isBehind && shards.stream().allMatch(ReplicaMaintenance::isFit));
+        hasBeenReady |= isReady();
+        updateFitness(canServe && hasBeenReady && !isBehind && shards.stream().noneMatch(ReplicaMaintenance::isDown));
         updateFeatureLevel();
         snapshotProblem = isBehind ? FETCHING_SNAPSHOT : "";
         List<NodeInfo> present = peers.present();
@@ -228,7 +232,7 @@ final class ClusterMaintenance {
         if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
             saveIdentity(current.with(Standing.MEMBER));
         }
-        reconnectReturnedNodes(members);
+        reconnectReturnedNodes(members, others);
         // Leave out nodes without a replica. The first node in this list becomes the cluster coordinator, and a removed
         // node that is still in the JGroups view would do none of the coordinator's work.
         List<NodeInfo> replicaNodes = members.stream()
@@ -275,9 +279,10 @@ final class ClusterMaintenance {
      * Makes Ratis reconnect to nodes that have become reachable or healthy again. Ratis leaks a gRPC stream for each
      * append that a closed log rejects, and only a new connection releases those streams.
      */
-    private void reconnectReturnedNodes(List<NodeInfo> members) {
+    private void reconnectReturnedNodes(List<NodeInfo> members, List<PeerStates.Sample> others) {
         Set<String> reachable = othersOf(members);
-        Set<String> fit = othersOf(members.stream().filter(NodeInfo::isFit).toList());
+        Set<String> fit = new HashSet<>(reachable);
+        others.stream().filter(other -> !other.state().isKeepingUp()).forEach(other -> fit.remove(other.peerId()));
         reachable.stream()
                 .filter(peer ->
                         !previouslyReachable.contains(peer) || (fit.contains(peer) && !previouslyFit.contains(peer)))

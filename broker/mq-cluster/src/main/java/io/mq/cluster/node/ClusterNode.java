@@ -5,6 +5,7 @@ import io.mq.cluster.clock.ClusterClock;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.AdministrationRoute;
 import io.mq.cluster.ratis.DamagedLogException;
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ProposalOutcome;
 import io.mq.cluster.ratis.ProposalRoute;
 import io.mq.cluster.ratis.RatisConfig;
@@ -55,6 +56,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -83,13 +85,14 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private final ClusterConfig config;
     private final Peers.Connector connector;
+    private final BooleanSupplier isApplicationStarted;
     private volatile List<KnownLeadership> leaderships = List.of();
     private final ScheduledExecutorService ticks =
             Executors.newSingleThreadScheduledExecutor(ClusterThreads.named("mq-cluster"));
     private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
     private final BackgroundTasks tasks = new BackgroundTasks(System::nanoTime);
     private final BackgroundTask task = tasks.add("cluster maintenance makes no progress");
-    private final ClusterAdministrator administrator = new ClusterAdministrator();
+    private final ClusterAdministrator administrator;
     private final List<ShardReplica> replicas = new ArrayList<>();
 
     private Set<Long> masterKeys = Set.of();
@@ -120,10 +123,20 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private volatile boolean isClosed;
 
-    /** @param connector discovers and connects to the other nodes */
+    /** Creates a node that has started as soon as its broker serves. */
     public ClusterNode(ClusterConfig config, Peers.Connector connector) {
+        this(config, connector, () -> true);
+    }
+
+    /**
+     * @param connector discovers and connects to the other nodes
+     * @param isApplicationStarted whether all listeners are open; until then, the node is given no shard
+     */
+    public ClusterNode(ClusterConfig config, Peers.Connector connector, BooleanSupplier isApplicationStarted) {
         this.config = config;
         this.connector = connector;
+        this.isApplicationStarted = isApplicationStarted;
+        this.administrator = new ClusterAdministrator(new ElectionTimeout(config.electionTimeout()));
     }
 
     // --- called before the shards are open ---
@@ -179,8 +192,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 config.address().toString(),
                 config.raft().toString(),
                 hasData,
-                false,
-                true,
+                /* isDraining= */ false,
+                /* isFit= */ false,
                 shards,
                 FeatureLevels.NEWEST,
                 FeatureLevels.FIRST,
@@ -231,6 +244,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         requestHandler = new NodeRequestHandler(
                 shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
                 config.replicationFactor(),
+                ratis.electionTimeout(),
                 new Self());
         proposals = new ForwardedProposals(ratis, shards(), () -> status == null || !status.isDiskFull());
         // Connect to the other nodes before starting Ratis. Connecting detects a duplicate node id, and a node with a
@@ -343,7 +357,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     /** The task reports only a hanging step. A failed one makes the node unready, because Raft may not be running. */
     private void step() {
         try {
-            maintenance.step(isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
+            boolean isStarted = status != null && isApplicationStarted.getAsBoolean();
+            maintenance.step(
+                    isStarted && isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
             if (status != null) {
                 status.setFullVoter(maintenance.fullVoter());
             }
@@ -359,11 +375,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
      * not count, because no node would then be eligible to lead or to replace a voter.
      */
     private boolean isStorageHealthy() {
-        BrokerStatus current = status;
-        return current == null
-                || (!current.isDiskFull()
-                        && !current.hasRepairableDamage()
-                        && current.encryption().isReadable());
+        return !status.isDiskFull()
+                && !status.hasRepairableDamage()
+                && status.encryption().isReadable();
     }
 
     /** Leaves the cluster because another node has the same node id. */

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.file.FsyncLatency;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class LagDetector {
             "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach its Raft port, and that they run mq 0.5.0 or newer if its address has changed";
 
     private final String shard;
+    private final Duration cutOffMax;
 
     private boolean hasSlowDisk;
     private boolean isBehind;
@@ -48,8 +50,9 @@ final class LagDetector {
 
     private long awaitedNanos;
 
-    LagDetector(String shard) {
+    LagDetector(String shard, ElectionTimeout election) {
         this.shard = shard;
+        this.cutOffMax = election.extend(CUT_OFF_MAX);
     }
 
     /** @param status the shard as this replica sees it */
@@ -89,7 +92,7 @@ final class LagDetector {
         if (reported.isEmpty() || unheardNanos.isEmpty()) {
             unheardNanos = reported;
         }
-        isCutOff = reported.isPresent() && reported.getAsLong() - unheardNanos.getAsLong() >= CUT_OFF_MAX.toNanos();
+        isCutOff = reported.isPresent() && reported.getAsLong() - unheardNanos.getAsLong() >= cutOffMax.toNanos();
     }
 
     /** A disk that was found slow is judged by its worst recent fsync, so that one fast fsync does not clear it. */

@@ -3,6 +3,7 @@ package io.mq.cluster.node;
 import io.mq.cluster.placement.LeaderPlacement;
 import io.mq.cluster.placement.Nomination;
 import io.mq.cluster.placement.ShardReplicas;
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.error.BrokerException;
@@ -48,6 +49,8 @@ final class LeaderCoordinator {
     private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
 
     private final Peers peers;
+    private final Duration handoverInterval;
+    private final Duration electionRequestInterval;
     private final BackgroundTask task;
     private final LongSupplier nanoClock;
 
@@ -57,7 +60,7 @@ final class LeaderCoordinator {
     private boolean isBalancing = true;
 
     /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
-    private static final class RequestHistory {
+    private final class RequestHistory {
 
         /** The term in which the coordinator last triggered an election. It triggers at most one per term. */
         private long electionTerm = -1;
@@ -67,13 +70,15 @@ final class LeaderCoordinator {
 
         /** Backdates both timestamps, so that the first requests are not delayed. */
         RequestHistory(long nowNanos) {
-            this.handoverNanos = nowNanos - HANDOVER_INTERVAL.toNanos();
-            this.electionNanos = nowNanos - ELECTION_REQUEST_INTERVAL.toNanos();
+            this.handoverNanos = nowNanos - handoverInterval.toNanos();
+            this.electionNanos = nowNanos - electionRequestInterval.toNanos();
         }
     }
 
-    LeaderCoordinator(Peers peers, BackgroundTask task, LongSupplier nanoClock) {
+    LeaderCoordinator(Peers peers, ElectionTimeout election, BackgroundTask task, LongSupplier nanoClock) {
         this.peers = peers;
+        this.handoverInterval = election.extend(HANDOVER_INTERVAL);
+        this.electionRequestInterval = election.extend(ELECTION_REQUEST_INTERVAL);
         this.task = task;
         this.nanoClock = nanoClock;
     }
@@ -136,7 +141,7 @@ final class LeaderCoordinator {
 
     private void handOver(Nomination nomination, String leader, List<NodeInfo> present, RequestHistory history) {
         long now = nanoClock.getAsLong();
-        if (now - history.handoverNanos < HANDOVER_INTERVAL.toNanos()) {
+        if (now - history.handoverNanos < handoverInterval.toNanos()) {
             return;
         }
         present.stream()
@@ -153,17 +158,17 @@ final class LeaderCoordinator {
                     NodeRequest handOver = new NodeRequest.HandOver(nomination.shard(), nomination.node());
                     task.start(
                             "moving the leadership of shard " + nomination.shard(),
-                            () -> request(peers, node, handOver, HANDOVER_INTERVAL));
+                            () -> request(peers, node, handOver, handoverInterval.multipliedBy(2)));
                 });
     }
 
     /**
      * Replaces an unreachable leader. Asks the voter with the most up-to-date log to start an election, because Raft
-     * allows every other voter to vote for it. Does nothing if that voter is unhealthy.
+     * allows every other voter to vote for it. Does nothing if that voter is starting or unhealthy.
      */
     private void replace(String shard, String formerLeader, long term, List<NodeInfo> voters, RequestHistory history) {
         long now = nanoClock.getAsLong();
-        if (term == history.electionTerm || now - history.electionNanos < ELECTION_REQUEST_INTERVAL.toNanos()) {
+        if (term == history.electionTerm || now - history.electionNanos < electionRequestInterval.toNanos()) {
             return;
         }
         history.electionTerm = term;

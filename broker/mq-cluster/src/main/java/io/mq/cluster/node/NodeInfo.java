@@ -19,7 +19,7 @@ import java.util.UUID;
  * @param raftAddress the node's Raft address
  * @param hasData whether the node has stored data, possibly from running as a single node
  * @param isDraining whether the node is being drained and should lead no shard
- * @param isFit whether the node's storage and replicas are healthy and it is not fetching a snapshot
+ * @param isFit whether the node has finished starting, its storage is healthy, and its replicas have caught up
  * @param shards the node's number of shards
  * @param knownLevel the highest feature level that the node's version supports
  * @param reachedLevel the cluster's feature level, as known to the node

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.client.ClientDescription;
@@ -28,7 +29,7 @@ final class NodeRequestHandler {
 
     private static final byte[] EMPTY_RESPONSE = {};
 
-    private static final long COMMIT_TIMEOUT_SECONDS = 10;
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     /** A request for an election can overtake the view in which the leader is missing. */
     private static final Duration VIEW_WAIT = Duration.ofMillis(200);
@@ -37,6 +38,7 @@ final class NodeRequestHandler {
 
     private final Map<String, ShardComponents> shardComponents;
     private final int replicationFactor;
+    private final Duration commitTimeout;
     private final Node node;
 
     /** The operations that concern the whole node rather than one shard. */
@@ -63,9 +65,11 @@ final class NodeRequestHandler {
      * @param shardComponents the components of each shard, by shard name
      * @param replicationFactor the desired number of voters per shard
      */
-    NodeRequestHandler(Map<String, ShardComponents> shardComponents, int replicationFactor, Node node) {
+    NodeRequestHandler(
+            Map<String, ShardComponents> shardComponents, int replicationFactor, ElectionTimeout election, Node node) {
         this.shardComponents = Map.copyOf(shardComponents);
         this.replicationFactor = replicationFactor;
+        this.commitTimeout = election.extend(COMMIT_TIMEOUT);
         this.node = node;
     }
 
@@ -141,13 +145,13 @@ final class NodeRequestHandler {
         return status;
     }
 
-    private static <T> T await(CompletableFuture<T> commit) throws IOException {
+    private <T> T await(CompletableFuture<T> commit) throws IOException {
         try {
-            return commit.get(COMMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return commit.get(commitTimeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("the replicas have not agreed within %d s".formatted(COMMIT_TIMEOUT_SECONDS), e);
+            throw new IOException("the replicas have not agreed within %d s".formatted(commitTimeout.toSeconds()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -52,6 +53,21 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
 
     Optional<NodeInfo> presentNode(String nodeId) {
         return present.stream().filter(node -> node.nodeId().equals(nodeId)).findFirst();
+    }
+
+    boolean isFit(String nodeId) {
+        return presentNode(nodeId).filter(NodeInfo::isFit).isPresent();
+    }
+
+    /** Returns the peer id of the best ready voter to take over a shard. A draining one is the last choice. */
+    Optional<String> successor(String shard) {
+        return successor(shard, NodeInfo::mayLead).or(() -> successor(shard, NodeInfo::isFit));
+    }
+
+    private Optional<String> successor(String shard, Predicate<NodeInfo> which) {
+        List<String> peers =
+                states.keySet().stream().filter(which).map(NodeInfo::peerId).toList();
+        return shard(shard).flatMap(status -> status.mostUpToDateVoter(peers));
     }
 
     private Optional<NodeInfo> presentPeer(String peerId) {

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.ElectionTimeout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ final class RemovalDetector {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Peers peers;
+    private final Duration timeout;
     private final LongSupplier nanoClock;
 
     private long lastPollNanos;
@@ -25,8 +27,9 @@ final class RemovalDetector {
     /** Whether another node has confirmed the removal. Volatile, because responses arrive on other threads. */
     private volatile boolean isRemoved;
 
-    RemovalDetector(Peers peers, LongSupplier nanoClock) {
+    RemovalDetector(Peers peers, ElectionTimeout election, LongSupplier nanoClock) {
         this.peers = peers;
+        this.timeout = election.extend(TIMEOUT);
         this.nanoClock = nanoClock;
         this.lastPollNanos = nanoClock.getAsLong();
     }
@@ -45,8 +48,8 @@ final class RemovalDetector {
         byte[] request = new NodeRequest.AskState().encoded();
         for (NodeInfo member : members) {
             if (!member.nodeId().equals(self.nodeId())) {
-                var unused = peers.ask(member.nodeId(), request, TIMEOUT)
-                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                var unused = peers.ask(member.nodeId(), request, timeout)
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .thenAccept(answer -> {
                             if (confirmsRemoval(answer, self.peerId(), leaderlessShards)) {
                                 isRemoved = true;

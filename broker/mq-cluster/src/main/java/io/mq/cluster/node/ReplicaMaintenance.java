@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardReplica.Progress;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Role;
@@ -62,6 +63,7 @@ final class ReplicaMaintenance {
     private final ReplicaStallDetector stall;
     private final FullDiskRecovery fullDisk;
     private final LagDetector lag;
+    private final Duration successorDelay;
 
     /** All members seen since startup, by peer id. */
     private final Map<String, NodeInfo> knownMembers = new HashMap<>();
@@ -113,13 +115,14 @@ final class ReplicaMaintenance {
     private volatile Role role = Role.ABSENT;
     private final AtomicLong elections = new AtomicLong();
 
-    ReplicaMaintenance(ShardComponents components, Peers peers, LongSupplier nanoClock) {
+    ReplicaMaintenance(ShardComponents components, Peers peers, ElectionTimeout election, LongSupplier nanoClock) {
         this.components = components;
         this.peers = peers;
         this.nanoClock = nanoClock;
         this.stall = new ReplicaStallDetector(nanoClock);
         this.fullDisk = new FullDiskRecovery(components, nanoClock);
-        this.lag = new LagDetector(components.shard());
+        this.lag = new LagDetector(components.shard(), election);
+        this.successorDelay = election.extend(SUCCESSOR_DELAY);
         this.votingNanos = nanoClock.getAsLong();
         this.successorNanos = votingNanos;
     }
@@ -192,7 +195,7 @@ final class ReplicaMaintenance {
         long now = nanoClock.getAsLong();
         if (isFit() || known.roleOf(self.peerId()) != Role.LEADER) {
             successorNanos = now;
-        } else if (now - successorNanos >= SUCCESSOR_DELAY.toNanos()) {
+        } else if (now - successorNanos >= successorDelay.toNanos()) {
             askForSuccessor(self, members, known);
         }
         return Optional.of(known);
@@ -233,6 +236,11 @@ final class ReplicaMaintenance {
         whyUnfit = Optional.of(why);
         stepAside(leader);
         return Optional.empty();
+    }
+
+    /** Returns whether this replica is unhealthy, or has yet to join or to catch up. */
+    boolean isDown() {
+        return availability == Availability.REPLICA_DOWN;
     }
 
     boolean isFit() {

@@ -144,7 +144,8 @@ final class RatisLog implements RaftLog {
             long now = System.nanoTime();
             if (leaderlessNanos == 0) {
                 leaderlessNanos = now;
-            } else if (now - leaderlessNanos > LEADERLESS_MAX.toNanos()) {
+            } else if (now - leaderlessNanos
+                    > node.electionTimeout().extend(LEADERLESS_MAX).toNanos()) {
                 return leader;
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -211,6 +211,10 @@ public final class RatisNode implements Closeable {
         return running != null;
     }
 
+    public ElectionTimeout electionTimeout() {
+        return new ElectionTimeout(config.electionTimeout());
+    }
+
     /** @throws IllegalStateException if the server has not been started */
     RaftServer server() {
         return running().server;
@@ -278,7 +282,10 @@ public final class RatisNode implements Closeable {
                 .build();
         long startNanos = System.nanoTime();
         CompletableFuture<RaftClientReply> reply = submit(server, request);
-        while (!message.isAppended() && isPausing(reply) && System.nanoTime() - startNanos < PAUSE_MAX.toNanos()) {
+        while (!message.isAppended()
+                && isPausing(reply)
+                && System.nanoTime() - startNanos
+                        < electionTimeout().extend(PAUSE_MAX).toNanos()) {
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             reply = submit(server, request);
         }

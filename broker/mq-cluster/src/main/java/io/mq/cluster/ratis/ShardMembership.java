@@ -2,10 +2,13 @@ package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratisfixes.GuardedServer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +34,12 @@ public final class ShardMembership {
      * The timeout of a leadership transfer. The old leader rejects proposals during the transfer, and accepts them
      * again if the transfer times out.
      */
-    private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long an election that outlasts its transfer is awaited. */
+    private static final Duration LATE_ELECTION_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     /**
      * The results of a transfer that failed before Ratis set its timeout. Ratis leaves such a transfer pending, and
@@ -146,11 +154,30 @@ public final class ShardMembership {
         if (late.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
-        return requestTransfer(RaftPeerId.valueOf(peerId)).whenComplete((done, failure) -> {
-            if (failure != null && FAILED_AT_ONCE.matcher(failure.toString()).find()) {
+        return requestTransfer(RaftPeerId.valueOf(peerId)).exceptionallyCompose(failure -> {
+            if (FAILED_AT_ONCE.matcher(failure.toString()).find()) {
                 var unused = requestTransfer(null);
             }
+            return isTimeout(failure)
+                    ? awaitElection(peerId, failure, System.nanoTime() + LATE_ELECTION_TIMEOUT.toNanos())
+                    : CompletableFuture.failedFuture(failure);
         });
+    }
+
+    /** Returns whether Ratis, on any node, has stopped waiting for a transfer. The target may still be elected. */
+    public static boolean isTimeout(Throwable failure) {
+        return failure.toString().contains("TIMED_OUT");
+    }
+
+    private CompletableFuture<Void> awaitElection(String peerId, Throwable timeout, long endNanos) {
+        Optional<String> leader = replica.leader();
+        if (leader.isEmpty() && System.nanoTime() - endNanos < 0) {
+            return CompletableFuture.runAsync(() -> {}, NEXT_POLL)
+                    .thenCompose(waited -> awaitElection(peerId, timeout, endNanos));
+        }
+        return leader.equals(Optional.of(peerId))
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(timeout);
     }
 
     /** @param successor the next leader, or null to step down */
@@ -163,7 +190,7 @@ public final class ShardMembership {
                     node.group(replica.shard()),
                     node.nextCall(),
                     successor,
-                    TRANSFER_TIMEOUT_MILLIS)));
+                    node.electionTimeout().extend(TRANSFER_TIMEOUT).toMillis())));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.file.FsyncLatency;
@@ -21,7 +22,7 @@ class LagDetectorTest {
     private static final int SECONDS = Math.toIntExact(LagDetector.BEHIND_MAX.toSeconds());
     private static final ShardStatus OWN = atLeader(0, 0, 0).withLeaderOf(atLeader(0, 0, 0));
 
-    private final LagDetector detector = new LagDetector("0");
+    private final LagDetector detector = new LagDetector("0", ElectionTimeout.DEFAULT);
 
     private static ShardStatus atLeader(long n1, long n2, long n3) {
         return new ShardStatus(

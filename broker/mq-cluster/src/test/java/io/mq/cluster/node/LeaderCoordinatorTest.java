@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.task.BackgroundTasks;
@@ -26,8 +27,8 @@ class LeaderCoordinatorTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final List<String> asked = new ArrayList<>();
-    private final LeaderCoordinator coordinator =
-            new LeaderCoordinator(new Answering(), new BackgroundTasks(clock::get).add("stuck"), clock::get);
+    private final LeaderCoordinator coordinator = new LeaderCoordinator(
+            new Answering(), ElectionTimeout.DEFAULT, new BackgroundTasks(clock::get).add("stuck"), clock::get);
 
     /** A stub that reports no reachable nodes, and throws on any request. */
     static class NoPeers implements Peers {

@@ -1,5 +1,8 @@
 package io.mq.core.error;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * Reports the outcome of startup to the launcher. It uses system properties, because the launcher runs outside the
  * application server and shares only JDK classes with the application.
@@ -10,6 +13,8 @@ package io.mq.core.error;
 public final class StartupReport {
 
     private static final String PREFIX = "io.mq.startup.";
+
+    private static final Set<String> FACTS = ConcurrentHashMap.newKeySet();
 
     private static volatile Runnable onFailure = () -> {};
 
@@ -38,7 +43,18 @@ public final class StartupReport {
         }
     }
 
+    /**
+     * Returns whether the application has finished starting. The launcher sets {@code io.mq.startup.complete} for that.
+     * Another server gives no such sign, and starts the listeners in any order.
+     */
+    public static boolean isComplete(boolean usesKafka) {
+        return hasLauncher()
+                ? Boolean.getBoolean(PREFIX + "complete")
+                : FACTS.contains("grpc") && FACTS.contains("web") && (!usesKafka || FACTS.contains("kafka"));
+    }
+
     public static void started(String fact, String value) {
+        FACTS.add(fact);
         if (hasLauncher()) {
             System.setProperty(PREFIX + fact, value);
         }

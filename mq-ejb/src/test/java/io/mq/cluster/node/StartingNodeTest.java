@@ -1,0 +1,46 @@
+package io.mq.cluster.node;
+
+import static io.mq.cluster.node.LocalCluster.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class StartingNodeTest {
+
+    @Test
+    void onlyNodesThatHaveFinishedStartingAreGivenShards(@TempDir Path directory) throws IOException {
+        List<String> nodes = List.of("n1", "n2", "n3");
+        try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2", "n3")) {
+            nodes.forEach(node -> cluster.beginStart(node, directory.resolve(node)));
+            // A cold start elects leaders although no node is eligible.
+            await().atMost(SOON)
+                    .until(() -> nodes.stream()
+                            .allMatch(node -> cluster.node(node).clusterNode().isReady()));
+
+            cluster.finishStart("n2");
+            awaitLeaders(cluster, "n2", "n2");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(
+                                    cluster.node("n2").broker().cluster().transfer("0", "n3"))
+                            .failsWithin(SOON)
+                            .withThrowableThat()
+                            .withMessageContaining("node 'n3' is not ready to lead: it is still starting"));
+
+            cluster.finishStart("n3");
+            awaitLeaders(cluster, "n2", "n3");
+        }
+    }
+
+    private static void awaitLeaders(LocalCluster cluster, String... nodes) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(List.of(cluster.leaderId(0), cluster.leaderId(1)))
+                        .containsExactlyInAnyOrder(nodes));
+    }
+}
