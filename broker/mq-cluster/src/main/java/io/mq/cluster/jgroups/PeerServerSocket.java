@@ -59,7 +59,10 @@ final class PeerServerSocket extends ServerSocket {
         this.handshakeTimeout = handshakeTimeout;
     }
 
-    /** Returns the next connection that is ready, or throws the failure of one, which JGroups logs. */
+    /**
+     * Returns the next connection that is ready, or throws the failure of one, which JGroups logs. Skips connections
+     * that ended without sending anything, such as TCP health checks.
+     */
     @Override
     public Socket accept() throws IOException {
         if (!isStarted) {
@@ -67,9 +70,12 @@ final class PeerServerSocket extends ServerSocket {
             threads.execute(this::acceptAll);
         }
         try {
-            Outcome outcome = outcomes.take();
-            permits.release();
-            pending.remove(outcome.connection());
+            Outcome outcome;
+            do {
+                outcome = outcomes.take();
+                permits.release();
+                pending.remove(outcome.connection());
+            } while (outcome.connection().isSilent() && !isClosed());
             return outcome.ready().get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -125,20 +131,28 @@ final class PeerServerSocket extends ServerSocket {
         ClusterThreads.stop(threads, STOP_SECONDS);
     }
 
-    private record Outcome(Socket connection, CompletableFuture<Socket> ready) {}
+    private record Outcome(PeekedSocket connection, CompletableFuture<Socket> ready) {}
 
     /** A socket whose first byte can be inspected without consuming it. */
     private static final class PeekedSocket extends Socket {
 
         private PushbackInputStream in;
+        private volatile boolean hasReceived;
 
-        /** Returns the first byte, or -1 if the peer closed the connection without sending any. */
+        /** Returns whether a peer has connected but has sent nothing. */
+        boolean isSilent() {
+            return isConnected() && !hasReceived;
+        }
+
+        /** Returns the first byte. */
         int peek() throws IOException {
             in = new PushbackInputStream(super.getInputStream());
             int first = in.read();
-            if (first >= 0) {
-                in.unread(first);
+            if (first < 0) {
+                throw new SocketException("the peer closed the connection");
             }
+            hasReceived = true;
+            in.unread(first);
             return first;
         }
 

@@ -87,6 +87,10 @@ final class LibraryLogger extends LegacyAbstractLogger {
             case WARN -> warn;
             case ERROR -> Level.SEVERE;
         };
-        target.logp(level, name, null, MessageFormatter.basicArrayFormat(pattern, arguments), thrown);
+        String message = MessageFormatter.basicArrayFormat(pattern, arguments);
+        if (level.intValue() >= Level.WARNING.intValue() && RoutineMessages.isRoutine(name, message, thrown)) {
+            level = Level.CONFIG;
+        }
+        target.logp(level, name, null, message, thrown);
     }
 }

@@ -12,6 +12,7 @@ import io.mq.core.tls.TestAuthority;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import javax.net.ssl.SSLException;
 import org.jgroups.JChannel;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.ConnectionListener;
@@ -124,6 +127,41 @@ class PeerSocketsTest {
         assertThat(accepted.thenApply(Connection::peerAddress))
                 .succeedsWithin(SOON)
                 .isEqualTo(other.localAddress());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tcpChecksDoNotReachJGroups(boolean hasTls) throws Exception {
+        ServerSocket server = opened(new PeerServerSocket(hasTls ? certificates : Optional.empty(), NEVER));
+        server.bind(new InetSocketAddress(LOOPBACK, 0));
+        Future<Integer> firstByte = thread.submit(() -> {
+            try (Socket accepted = server.accept()) {
+                return accepted.getInputStream().read();
+            }
+        });
+        for (int i = 0; i < 10; i++) {
+            try (Socket check = new Socket(LOOPBACK, server.getLocalPort())) {
+                boolean resets = i % 2 == 0;
+                check.setSoLinger(resets, 0);
+            }
+        }
+
+        opened(new PeerSockets(hasTls ? certificates : Optional.empty(), NEVER)
+                        .createSocket("test", LOOPBACK, server.getLocalPort()))
+                .getOutputStream()
+                .write(7);
+
+        assertThat(firstByte).succeedsWithin(SOON).isEqualTo(7);
+    }
+
+    @Test
+    void failedHandshakeIsReportedToJGroups() throws Exception {
+        ServerSocket server = opened(new PeerServerSocket(certificates, NEVER));
+        server.bind(new InetSocketAddress(LOOPBACK, 0));
+
+        opened(new Socket(LOOPBACK, server.getLocalPort())).getOutputStream().write(new byte[16]);
+
+        assertThatThrownBy(server::accept).isInstanceOf(SSLException.class);
     }
 
     @Test
