@@ -2,6 +2,7 @@ package io.mq.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.system.chaos.ClusterPlan;
 import io.mq.system.chaos.ClusterReport;
 import io.mq.system.chaos.ClusterRun;
 import io.mq.system.chaos.fault.FaultKind;
@@ -54,9 +55,9 @@ class ChaosClusterIT {
                 .filter(kind -> kind.isPossible(network))
                 .toList();
         boolean isKafka = clients.equals(KAFKA);
-        ClusterRun run = new ClusterRun(
-                directory, NODES, isKafka ? KAFKA_SHARDS : SHARDS, network, faults.size(), faults, SEED, System.out);
-        ClusterReport report = (isKafka ? run.withKafkaClients() : run).paced().run();
+        ClusterPlan plan = new ClusterPlan(directory, NODES, isKafka ? KAFKA_SHARDS : SHARDS, network, faults, SEED);
+        ClusterReport report =
+                new ClusterRun((isKafka ? plan.withKafkaClients() : plan).paced(), faults.size(), System.out).run();
 
         assertThat(report.stuck()).as("stuck, seed %d", SEED).isEmpty();
         assertThat(report.outages()).as("outages, seed %d", SEED).isEmpty();

@@ -8,7 +8,6 @@ import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.heavy.HeavyOptions;
 import io.mq.system.chaos.heavy.HeavyRun;
 import io.mq.system.chaos.ledger.LedgerRun;
-import io.mq.system.chaos.progress.ProgressCheck;
 import io.mq.system.chaos.workload.TieredTopics;
 import io.mq.testkit.cluster.IsolatedJvm;
 import io.mq.testkit.cluster.LoopbackNetwork;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -32,11 +30,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
@@ -59,9 +57,6 @@ import picocli.CommandLine.Spec;
 public final class ChaosCommand implements Callable<Integer> {
 
     private static final int HELP_WIDTH = 100;
-
-    private static final String NEEDED =
-            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices; hung-disk, slow-disk and clock faults need Linux, gcc and the C library's headers";
 
     @Option(
             names = "--rounds",
@@ -99,34 +94,8 @@ public final class ChaosCommand implements Callable<Integer> {
                     "log: groups that commit offsets. queue: workers of a queue group that ack, nack, reject, hang and crash; no message may be lost, redelivered after its ack, delivered out of key order or dead-lettered twice. transactions: clients that move messages through five topics in local and XA transactions; each message must reach each topic exactly once. kafka: Kafka's idempotent producers and rebalancing groups of both protocols, also on a compacted topic; no record may be stored twice, and no deleted key may come back. Default: log.")
     private String consumers;
 
-    @Option(
-            names = "--groups",
-            paramLabel = "N",
-            defaultValue = "0",
-            description =
-                    "With --nodes: number of additional consumer groups whose members keep joining and leaving. No group may miss a message or receive a committed one again. Limits the load to about 80 messages/s. Default: 0.")
-    private int groups;
-
-    @Option(
-            names = "--faults",
-            paramLabel = "FAULT",
-            split = ",",
-            description = "With --nodes: comma-separated faults to inject. Default: all that this machine supports.")
-    private List<String> faults;
-
-    @Option(
-            names = "--gap-seconds",
-            paramLabel = "N",
-            description =
-                    "With --nodes: how long a shard may make no progress while a fault lasts. A longer gap fails the run, which still continues. Default: ${DEFAULT-VALUE}.")
-    private int gapSeconds = ProgressCheck.GAP_SECONDS_DEFAULT;
-
-    @Option(
-            names = "--upgrade-from",
-            paramLabel = "JAR",
-            description =
-                    "With --nodes: the server jar of a released version. The nodes start on it, and the first round is a rolling upgrade to this version.")
-    private Path released;
+    @Mixin
+    private ClusterOptions clusterOptions;
 
     @Option(
             names = "--secure",
@@ -254,6 +223,8 @@ public final class ChaosCommand implements Callable<Integer> {
                     "--faults",
                     "--gap-seconds",
                     "--upgrade-from",
+                    "--applications",
+                    "--light",
                     "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                     throw bad(campaigns.get(0) + " has its own clients and faults; omit " + option);
@@ -262,9 +233,6 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (heavy == null && disaster == null && (nodes == 1 || isLedger) && (store != null || isTiered)) {
             throw bad("--store and --tiered require --disaster, --heavy, or a cluster (--nodes 3) without --ledger");
-        }
-        if (gapSeconds < 1) {
-            throw bad("--gap-seconds=%d: must be at least 1".formatted(gapSeconds));
         }
         if (heavy != null) {
             heavy.findProblem().ifPresent(problem -> {
@@ -281,31 +249,10 @@ public final class ChaosCommand implements Callable<Integer> {
             throw bad("--shards=%d: must be at least 1, and more than 1 requires a cluster (--nodes 3)"
                     .formatted(shards));
         }
-        if (released != null && (nodes == 1 || !Files.isRegularFile(released))) {
-            throw bad("--upgrade-from=%s: requires the mq-server.jar of a released version, and a cluster (--nodes 3)"
-                    .formatted(released));
-        }
-        if (groups < 0 || (nodes == 1 && groups > 0)) {
-            throw bad("--groups=%d: must be at least 0, and requires a cluster (--nodes 3)".formatted(groups));
-        }
-        if (released != null && isSecured) {
-            throw bad("--secure supports only this version, so it cannot be combined with --upgrade-from");
-        }
         if (!hasQueueWorkers() && !hasTransactions() && !hasKafkaClients() && !consumers.equals("log")) {
             throw bad("--consumers=%s: unknown kind; use log, queue, transactions or kafka".formatted(consumers));
         }
-        if (!consumers.equals("log") && groups > 0) {
-            throw bad("--groups requires log groups, so it cannot be combined with --consumers " + consumers);
-        }
-        if (hasQueueWorkers() && released != null) {
-            throw bad("--upgrade-from cannot be combined with --consumers queue; use log or transactions");
-        }
-        if (hasKafkaClients() && (released != null || isSecured || isTiered)) {
-            throw bad("--consumers kafka cannot be combined with --upgrade-from, --secure or --tiered");
-        }
-        if (nodes == 1 && faults != null) {
-            throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
-        }
+        clusterOptions.requireValid(nodes, consumers, isSecured, isTiered);
     }
 
     private boolean hasTransactions() {
@@ -373,63 +320,27 @@ public final class ChaosCommand implements Callable<Integer> {
     private Report runCluster(Path workingDirectory, Map<String, String> all, long chosenSeed, PrintStream progress)
             throws Exception {
         try (Network network = IsolatedJvm.isCurrent() ? NamespaceNetwork.open(nodes) : new LoopbackNetwork()) {
-            List<FaultKind> kinds = faultKinds(network, progress);
+            List<FaultKind> kinds = clusterOptions.faultKinds(network, progress);
             progress.printf(
                     "mq chaos: %d rounds of %d nodes with %d shards, seed %d, in %s; faults: %s%n",
-                    rounds, nodes, shards, chosenSeed, workingDirectory, texts(kinds));
-            ClusterRun run = new ClusterRun(
-                            workingDirectory, nodes, shards, network, rounds, kinds, chosenSeed, progress)
-                    .with(all)
-                    .withGapMax(Duration.ofSeconds(gapSeconds));
+                    rounds, nodes, shards, chosenSeed, workingDirectory, ClusterOptions.texts(kinds));
+            ClusterPlan plan = new ClusterPlan(workingDirectory, nodes, shards, network, kinds, chosenSeed).with(all);
             if (isTiered) {
-                run.tiered();
+                plan.tiered();
             }
             if (isSecured) {
-                run.secured();
+                plan.secured();
             }
             if (hasQueueWorkers()) {
-                run.withQueueWorkers();
+                plan.withQueueWorkers();
             } else if (hasTransactions()) {
-                run.withTransactions();
+                plan.withTransactions();
             } else if (hasKafkaClients()) {
-                run.withKafkaClients();
+                plan.withKafkaClients();
             }
-            if (groups > 0) {
-                run.withRebalancingGroups(groups);
-            }
-            return (released == null ? run : run.upgradingFrom(released)).run();
+            clusterOptions.applyTo(plan);
+            return new ClusterRun(plan, rounds, progress).run();
         }
-    }
-
-    /** Returns the requested faults, or by default all that this machine supports. */
-    private List<FaultKind> faultKinds(Network network, PrintStream progress) {
-        List<FaultKind> possible = FaultKind.possible(network);
-        List<FaultKind> impossible = new ArrayList<>(List.of(FaultKind.values()));
-        impossible.removeAll(possible);
-        if (faults == null) {
-            if (!impossible.isEmpty()) {
-                progress.printf("skipped: %s; %s%n", texts(impossible), NEEDED);
-            }
-            return possible;
-        }
-        List<FaultKind> asked = new ArrayList<>();
-        for (String fault : faults) {
-            try {
-                asked.add(FaultKind.parse(fault));
-            } catch (IllegalArgumentException e) {
-                throw bad("--faults: " + e.getMessage());
-            }
-        }
-        impossible.retainAll(asked);
-        if (!impossible.isEmpty()) {
-            throw bad("--faults: this machine does not support %s; %s; provide that or omit these faults"
-                    .formatted(texts(impossible), NEEDED));
-        }
-        return asked;
-    }
-
-    private static String texts(List<FaultKind> kinds) {
-        return kinds.stream().map(FaultKind::text).collect(Collectors.joining(","));
     }
 
     /** Runs the servers in parallel, each with its own directory and seed. */

@@ -1,6 +1,7 @@
 package io.mq.system.chaos;
 
 import com.google.gson.Gson;
+import io.mq.system.chaos.application.ApplicationReport;
 import io.mq.system.chaos.campaign.Report;
 import io.mq.system.chaos.workload.QueueReport;
 import java.util.List;
@@ -26,6 +27,7 @@ public record ClusterReport(
         long divergent,
         QueueReport queue,
         Gaps gaps,
+        ApplicationReport applications,
         List<String> outages,
         String stuck,
         long residentMegabytesMax,
@@ -50,7 +52,7 @@ public record ClusterReport(
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
                         + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
                         + "\"consumer_gap_ms\": %s, \"gap_ms_during_fault\": %s, \"outages\": %s, "
-                        + "\"rss_mib_max\": %d, \"seed\": %d}")
+                        + "\"applications\": %s, \"rss_mib_max\": %d, \"seed\": %d}")
                 .formatted(
                         rounds,
                         gaps.faultsJson(),
@@ -67,6 +69,7 @@ public record ClusterReport(
                         gaps.consumersJson(),
                         gaps.duringFaultsJson(),
                         new Gson().toJson(outages),
+                        applications.toJson(),
                         residentMegabytesMax,
                         seed);
     }
@@ -97,7 +100,7 @@ public record ClusterReport(
                         queue.toTable(),
                         residentMegabytesMax,
                         seed,
-                        gaps.table(),
+                        gaps.table() + applications.toTable(),
                         outages.stream().map(outage -> "\nOUTAGE: " + outage).collect(Collectors.joining()));
     }
 }

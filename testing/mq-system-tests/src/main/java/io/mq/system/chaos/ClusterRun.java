@@ -1,16 +1,14 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.application.Applications;
 import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultGenerator;
-import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.fault.Upgrade;
 import io.mq.system.chaos.kafka.KafkaWorkload;
-import io.mq.system.chaos.log.LogWorkload;
 import io.mq.system.chaos.progress.FaultGaps;
 import io.mq.system.chaos.progress.ProgressCheck;
 import io.mq.system.chaos.progress.ShardProbes;
-import io.mq.system.chaos.queue.QueueWorkload;
 import io.mq.system.chaos.transaction.TransactionWorkload;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
@@ -19,30 +17,21 @@ import io.mq.system.chaos.workload.Findings;
 import io.mq.system.chaos.workload.GapClock;
 import io.mq.system.chaos.workload.GroupLedger;
 import io.mq.system.chaos.workload.Probe;
-import io.mq.system.chaos.workload.Throttle;
 import io.mq.system.chaos.workload.TieredTopics;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.cluster.Cluster;
-import io.mq.testkit.cluster.Cluster.Feature;
-import io.mq.testkit.cluster.Network;
 import io.mq.testkit.cluster.Node;
 import io.mq.testkit.cluster.StuckException;
-import io.mq.testkit.process.ClassArchive;
-import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -83,46 +72,18 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;
 
-    /**
-     * With this checkpoint interval, about half of the restarted nodes can catch up from the leader's Raft log. The
-     * others need a snapshot.
-     */
-    private static final String CHECKPOINT_INTERVAL = "15s";
-
-    /**
-     * The checkpoint interval for runs that test an upgrade. It is so long that a restarted node never needs a
-     * snapshot. This avoids a bug in version 0.2.0, which may close its Raft log permanently if it fetches a snapshot
-     * while the CPU is busy.
-     */
-    private static final String UPGRADE_CHECKPOINT_INTERVAL = "10m";
-
     /** The number of rounds between checks of all retained messages. The run also ends with such a check. */
     private static final int FULL_CHECK_ROUNDS = 50;
 
     /** The run fails if a node's log contains one of these texts. No injected fault should cause them. */
     private static final List<String> FORBIDDEN_LOG_TEXTS = List.of("Stored messages are damaged", "OutOfMemoryError");
 
-    private final Path directory;
-    private final List<FaultKind> kinds;
-    private final Network network;
-    private final int nodes;
-    private final int shards;
+    private final ClusterPlan plan;
     private final Random random;
-    private Workload workload;
+    private final Workload workload;
     private final Findings findings;
+    private final Applications applications;
     private final Gaps gaps = new Gaps();
-
-    /** Engaged from the repair of a fault until the next round. Only a {@link #paced} run obeys it. */
-    private final Throttle throttle = new Throttle();
-
-    /** The server jar that the nodes run before the first round; empty for the current version. */
-    private Optional<Path> released = Optional.empty();
-
-    private boolean isSecured;
-    private boolean isTiered;
-    private Duration gapMax = Duration.ofSeconds(ProgressCheck.GAP_SECONDS_DEFAULT);
-    private int rebalancingGroups;
-    private Map<String, String> settings = Map.of();
 
     private Cluster cluster;
     private FaultGenerator faults;
@@ -134,124 +95,44 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     /**
      * Creates a run.
      *
-     * @param network is closed at the end of the run
-     * @param kinds the faults to inject, all of which the network must support
      * @param progress receives a line after each round
      */
-    public ClusterRun(
-            Path directory,
-            int nodes,
-            int shards,
-            Network network,
-            int rounds,
-            List<FaultKind> kinds,
-            long seed,
-            PrintStream progress) {
-        super(rounds, seed, progress);
-        this.directory = directory;
-        this.nodes = nodes;
-        this.shards = shards;
-        this.network = network;
-        this.kinds = kinds;
+    public ClusterRun(ClusterPlan plan, int rounds, PrintStream progress) {
+        super(rounds, plan.seed, progress);
+        this.plan = plan;
         this.random = new Random(seed);
-        this.workload = LogWorkload.ofACluster(seed);
+        this.workload = plan.workload;
         this.findings = new Findings(progress);
-    }
-
-    /**
-     * Starts the nodes on another version. The first round is then a rolling upgrade to the current version.
-     *
-     * @param jar the server jar of the other version
-     */
-    public ClusterRun upgradingFrom(Path jar) {
-        released = Optional.of(jar);
-        if (workload instanceof LogWorkload) {
-            workload = LogWorkload.light(seed, rebalancingGroups);
-        }
-        return this;
-    }
-
-    /** Adds consumer groups whose members keep joining and leaving, and lowers the load so that all groups keep up. */
-    public ClusterRun withRebalancingGroups(int count) {
-        rebalancingGroups = count;
-        workload = LogWorkload.light(seed, rebalancingGroups);
-        return this;
-    }
-
-    /**
-     * Limits the rate of the log or Kafka producers, most of all between faults, which shortens a run on a small
-     * machine. Call this after {@link #withKafkaClients}.
-     */
-    public ClusterRun paced() {
-        workload = workload instanceof KafkaWorkload
-                ? new KafkaWorkload(seed, throttle)
-                : LogWorkload.paced(seed, throttle);
-        return this;
-    }
-
-    /** Moves messages between topics in transactions instead of consuming them with log groups. */
-    public ClusterRun withTransactions() {
-        workload = TransactionWorkload.ofACluster(seed);
-        return this;
-    }
-
-    /** Consumes with the workers of a queue group instead of log groups. */
-    public ClusterRun withQueueWorkers() {
-        workload = QueueWorkload.ofACluster(seed);
-        return this;
-    }
-
-    /** Produces and consumes with Kafka's clients, also on a compacted topic. */
-    public ClusterRun withKafkaClients() {
-        workload = new KafkaWorkload(seed);
-        return this;
-    }
-
-    /** Sets additional settings for every node. */
-    public ClusterRun with(Map<String, String> more) {
-        settings = more;
-        return this;
-    }
-
-    /** Uses tiered storage for the topics. The settings must name an object store. */
-    public ClusterRun tiered() {
-        isTiered = true;
-        return this;
-    }
-
-    /** Sets how long a client may go without progress while a fault lasts. */
-    public ClusterRun withGapMax(Duration limit) {
-        gapMax = limit;
-        return this;
-    }
-
-    /** Enables TLS and authentication for servers and clients. */
-    public ClusterRun secured() {
-        isSecured = true;
-        return this;
+        this.applications = new Applications(findings, progress);
     }
 
     @Override
     protected void start() throws IOException, InterruptedException, StuckException {
-        cluster = launch();
+        cluster = plan.launch(rounds);
         closeAtEnd(cluster);
         closeAtEnd(workload::close);
         cluster.awaitReady(Fault.READY_LIMIT);
         try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
             workload.create(connection);
-            shardProbes = ShardProbes.create(connection, shards, workload instanceof TransactionWorkload);
-            if (isTiered) {
+            shardProbes = ShardProbes.create(connection, plan.shards, workload instanceof TransactionWorkload);
+            if (plan.isTiered) {
                 tieredTopics = Optional.of(TieredTopics.enable(connection));
             }
         }
-        faults = new FaultGenerator(cluster, shards, kinds, random);
+        faults = new FaultGenerator(cluster, plan.shards, plan.kinds, random);
+        if (plan.hasApplications) {
+            applications.addJavaClients();
+        }
+        closeAtEnd(applications);
+        applications.start(cluster, plan.shards);
     }
 
     @Override
     protected void runRound(int number) throws IOException, InterruptedException, StuckException {
-        if (number == 1 && released.isPresent()) {
+        if (number == 1 && plan.released.isPresent()) {
             injectAndCheck(
-                    number, new Upgrade(cluster, released.get(), options().jar()).asFault());
+                    number,
+                    new Upgrade(cluster, plan.released.get(), plan.options().jar()).asFault());
             checkFailedCalls();
         } else {
             injectAndCheck(number, faults.next());
@@ -279,50 +160,11 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 findings.divergentCount(),
                 workload.queueReport(),
                 gaps,
+                applications.report(),
                 findings.outages(),
                 stuck,
                 residentMegabytesMax,
                 seed);
-    }
-
-    private Cluster launch() throws IOException, InterruptedException {
-        Set<Feature> features = EnumSet.noneOf(Feature.class);
-        if (kinds.contains(FaultKind.FULL_DISK)) {
-            features.add(Feature.DISKS);
-        }
-        if (kinds.stream().anyMatch(FaultKind::needsShim)) {
-            features.add(Feature.SHIMS);
-        }
-        if (ClassArchive.isWorthIt(rounds) && released.isEmpty()) {
-            features.add(Feature.QUICK_STARTS);
-        }
-        if (workload instanceof KafkaWorkload) {
-            features.add(Feature.KAFKA);
-        }
-        if (isSecured) {
-            features.add(Feature.SECURITY);
-        }
-        ServerOptions options = released.map(options()::withJar).orElseGet(this::options);
-        return Cluster.launch(options, network, nodes, features);
-    }
-
-    /**
-     * Returns the server options. Segments are small, so that some faults occur while a segment is being created or
-     * deleted. Only full segments are tiered, so the workloads that write little then get even smaller ones.
-     */
-    private ServerOptions options() {
-        return ServerOptions.in(directory)
-                .with("mq.cluster.shards", Integer.toString(shards))
-                .with(
-                        "mq.checkpoint.interval",
-                        released.isPresent() ? UPGRADE_CHECKPOINT_INTERVAL : CHECKPOINT_INTERVAL)
-                .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")
-                .with("mq.storage.segment-bytes", isTiered && !(workload instanceof LogWorkload) ? "64KiB" : "1MiB")
-                .with("mq.limits.message-bytes-max", "1MiB")
-                .with("mq.storage.free-bytes-min", "0")
-                // Without a low limit, no restarted node would need a Raft snapshot. Releases reject the setting.
-                .with(released.isPresent() ? Map.of() : Map.of("mq.cluster.catch-up-bytes-max", shards + "MiB"))
-                .with(settings);
     }
 
     private void injectAndCheck(int round, Fault fault) throws IOException, InterruptedException, StuckException {
@@ -331,18 +173,19 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         Optional<FaultGaps> during;
         Gaps.Gap gap;
         try (FailoverClients clients = new FailoverClients(cluster.login());
-                ProgressCheck check = new ProgressCheck(cluster, shardProbes, gapMax, findings, round, fault)) {
+                ProgressCheck check = new ProgressCheck(cluster, shardProbes, plan.gapMax, findings, round, fault)) {
             List<String> healthy = healthyAddresses(fault);
-            throttle.setEngaged(false);
+            plan.throttle.setEngaged(false);
             startClients(healthy, clients);
             List<GapClock> all = new ArrayList<>(clocks());
             all.addAll(check.start(healthy, PROBE_DEADLINE, workload.watcher().gaps()));
             awaitFirstMessages(all);
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
+            applications.beginRound();
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             during = check.run();
-            throttle.setEngaged(true);
+            plan.throttle.setEngaged(true);
             cluster.awaitReady(Fault.READY_LIMIT);
             gap = awaitEndOfGap(fault);
             awaitDelivered();
@@ -350,6 +193,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
             progress.printf("round %d: %s: the cluster is stuck%n", round, fault.describe());
             throw e;
         }
+        applications.endRound(round, fault);
         during.ifPresent(measured -> gaps.addDuring(fault, measured));
         gaps.add(fault, gap);
         check(anyNode(), round % FULL_CHECK_ROUNDS == 0);
@@ -379,7 +223,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     }
 
     private void startClients(List<String> healthy, FailoverClients clients) {
-        List<String> all = addresses(cluster.nodes());
+        List<String> all = cluster.grpcAddresses();
         workload.resume(
                 workload instanceof KafkaWorkload
                         ? cluster.nodes().stream().map(Node::kafkaAddress).toList()
@@ -532,6 +376,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     @Override
     protected void finish() throws IOException, InterruptedException, StuckException {
         try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
+            applications.finish(connection);
             workload.end(connection, findings, progress);
             tieredTopics.ifPresent(topics -> progress.println("tiered bytes: " + topics.describe(connection)));
         }
@@ -550,7 +395,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 cluster.nodes().stream().map(Node::dataDirectory).toList(),
                 workload.acknowledgedEnds(),
                 workload.wholeTopics(),
-                isTiered,
+                plan.isTiered,
                 findings);
         progress.printf("%d logs were compared between the nodes%n", logs);
     }

@@ -3,6 +3,7 @@ package io.mq.system.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.mq.system.chaos.application.ApplicationReport;
 import io.mq.system.chaos.fault.Fault;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.progress.FaultGaps;
@@ -16,7 +17,8 @@ class ClusterReportTest {
     private final Gaps gaps = new Gaps();
 
     private ClusterReport report(String... outages) {
-        return new ClusterReport(3, 9, 0, 0, 0, 0, 0, QueueReport.NONE, gaps, List.of(outages), "", 0, 1);
+        return new ClusterReport(
+                3, 9, 0, 0, 0, 0, 0, QueueReport.NONE, gaps, new ApplicationReport(), List.of(outages), "", 0, 1);
     }
 
     @Test

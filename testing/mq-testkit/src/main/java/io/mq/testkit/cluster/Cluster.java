@@ -157,6 +157,10 @@ public final class Cluster implements Closeable {
         return nodes;
     }
 
+    public List<String> grpcAddresses() {
+        return nodes.stream().map(Node::grpcAddress).toList();
+    }
+
     public Network network() {
         return network;
     }

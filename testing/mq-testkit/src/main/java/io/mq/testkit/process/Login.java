@@ -44,9 +44,13 @@ public record Login(Optional<Path> authorities, Optional<String> user, Optional<
     public MqClient.Builder applyTo(MqClient.Builder client) {
         authorities.ifPresent(client::tls);
         user.ifPresentOrElse(
-                name -> client.user(name, text(secret.orElseThrow())),
-                () -> secret.ifPresent(token -> client.token(text(token))));
+                name -> client.user(name, password()), () -> secret.ifPresent(token -> client.token(text(token))));
         return client;
+    }
+
+    /** Reads the password. The login must have a user. */
+    public String password() {
+        return text(secret.orElseThrow());
     }
 
     /** Returns a builder for a gRPC channel that uses this login. */

@@ -22,9 +22,20 @@ public record Fault(FaultKind kind, List<Node> victims, String role, Step inject
      */
     public static final Duration READY_LIMIT = Duration.ofMinutes(8);
 
+    static final String UPGRADE_ROLE = "upgrade";
+
     /** An action on nodes or on the network. */
     public interface Step {
         void run() throws IOException, InterruptedException, StuckException;
+    }
+
+    public boolean isUpgrade() {
+        return role.equals(UPGRADE_ROLE);
+    }
+
+    /** Returns the prefix of a finding, such as {@code round 2, cut of n1 (leader)}. */
+    public String describe(int round) {
+        return "round %d, %s".formatted(round, describe());
     }
 
     /** Returns a description such as {@code cut of n1 (leader)}. */

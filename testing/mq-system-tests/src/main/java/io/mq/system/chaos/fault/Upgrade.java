@@ -36,7 +36,8 @@ public final class Upgrade {
     }
 
     public Fault asFault() {
-        return new Fault(FaultKind.ROLL, cluster.nodes(), "upgrade", this::rollVersions, Duration.ZERO, this::end);
+        return new Fault(
+                FaultKind.ROLL, cluster.nodes(), Fault.UPGRADE_ROLE, this::rollVersions, Duration.ZERO, this::end);
     }
 
     private void rollVersions() throws IOException, InterruptedException, StuckException {

@@ -190,7 +190,17 @@ public final class LogWorkload implements Workload {
      * @param rebalancingGroups the number of additional groups whose members keep joining and leaving
      */
     public static LogWorkload light(long seed, int rebalancingGroups) {
-        LogWorkload workload = new LogWorkload(seed, CLUSTER_PRODUCERS, LIGHT_SERIAL_PACE, LIGHT_PACE, LIGHT_PACE);
+        return keepingUp(seed, rebalancingGroups, LIGHT_SERIAL_PACE, LIGHT_PACE);
+    }
+
+    /** Like {@link #light}, with a quarter of the messages. */
+    public static LogWorkload trickle(long seed, int rebalancingGroups) {
+        return keepingUp(
+                seed, rebalancingGroups, new Pace(1, Duration.ofMillis(600)), new Pace(10, Duration.ofSeconds(2)));
+    }
+
+    private static LogWorkload keepingUp(long seed, int rebalancingGroups, Pace singles, Pace bursts) {
+        LogWorkload workload = new LogWorkload(seed, CLUSTER_PRODUCERS, singles, bursts, bursts);
         workload.groupsMustKeepUp = true;
         workload.rebalancingGroups = rebalancingGroups;
         return workload;

@@ -186,7 +186,7 @@ public final class ProgressCheck implements Closeable {
     }
 
     private String label() {
-        return "round %d, %s".formatted(round, fault.describe());
+        return fault.describe(round);
     }
 
     @Override

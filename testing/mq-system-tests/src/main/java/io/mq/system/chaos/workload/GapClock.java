@@ -21,10 +21,13 @@ public final class GapClock {
         progressCount = 0;
     }
 
-    public synchronized void recordProgress(long nowNanos) {
-        longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+    /** Returns the gap that has just ended, in milliseconds. */
+    public synchronized long recordProgress(long nowNanos) {
+        long gapNanos = nowNanos - lastNanos;
+        longestNanos = Math.max(longestNanos, gapNanos);
         lastNanos = nowNanos;
         progressCount++;
+        return TimeUnit.NANOSECONDS.toMillis(gapNanos);
     }
 
     /** Returns the number of acknowledgements or deliveries since {@link #begin}. */
