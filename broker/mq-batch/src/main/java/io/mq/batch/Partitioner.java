@@ -26,6 +26,11 @@ public final class Partitioner {
         return (number & Integer.MAX_VALUE) % partitions;
     }
 
+    /** Advances the round-robin, so that a partition that takes over another's message does not get the next one too. */
+    public void skipTurn() {
+        roundRobinCounter.incrementAndGet();
+    }
+
     /** Returns the shard whose leader is the coordinator of the named consumer group. */
     public static int coordinatorShardOf(String name, int shards) {
         return (murmur2(StandardCharsets.UTF_8.encode(name)) & Integer.MAX_VALUE) % shards;

@@ -6,6 +6,7 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.TopicSetting;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.grpc.wire.Times;
@@ -41,7 +42,8 @@ public final class PublishStreamMessages {
                 init.getTopic(),
                 init.getProducerId(),
                 init.hasAfterEpoch() ? OptionalInt.of(init.getAfterEpoch()) : OptionalInt.empty(),
-                init.hasShard() ? OptionalInt.of(init.getShard()) : OptionalInt.empty());
+                init.hasShard() ? OptionalInt.of(init.getShard()) : OptionalInt.empty(),
+                init.getShardEpochs());
     }
 
     /** @throws BrokerException if the frame has no batch, or the batch has a producer id and the stream has none */
@@ -77,6 +79,10 @@ public final class PublishStreamMessages {
             IntStream.range(0, start.topic().partitions())
                     .map(start.topic()::shardOf)
                     .forEach(ready::addShards);
+            ready.addAllUnavailableShards(start.unavailableShards())
+                    .setMessageBytesMax(start.messageBytesMax())
+                    .setDeduplicationWindow(Times.toProto(TopicSetting.DEDUPLICATION_WINDOW.valueIn(
+                            start.topic().config())));
         }
         return PublishStreamResponse.newBuilder().setReady(ready).build();
     }

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.command.FeatureLevels;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.Times;
 import io.mq.proto.Leader;
@@ -81,6 +82,8 @@ public final class LeaderWatches {
                 .setAnsweringNodeId(nodeId)
                 .setNodeId(first.getNodeId())
                 .setGrpcAddress(first.getGrpcAddress())
+                .addAllUnavailableShards(broker.availability().avoided())
+                .setIndependentShards(shards.size() > 1 && broker.status().featureLevel() >= FeatureLevels.RELEASE_0_6)
                 .setSpreadsReaders(broker.distributesCoordinators());
         shards.stream().skip(1).map(this::leader).forEach(message::addOthers);
         if (isClustered()) {

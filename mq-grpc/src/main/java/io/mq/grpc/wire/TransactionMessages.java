@@ -43,7 +43,10 @@ public final class TransactionMessages {
                 request.getAcksList().stream().map(TransactionMessages::acks).toList(),
                 request.getOffsetsList().stream()
                         .map(TransactionMessages::offset)
-                        .toList());
+                        .toList(),
+                request.getId().hasCoordinatorShard()
+                        ? OptionalInt.of(request.getId().getCoordinatorShard())
+                        : OptionalInt.empty());
     }
 
     public static TransactionRequest request(PrepareTransactionRequest request) {

@@ -1,6 +1,7 @@
 package io.mq.kafka.metadata;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.shard.ShardAvailability;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.topic.CreateTopicCommand.Created;
@@ -76,12 +77,14 @@ public final class MetadataApis {
 
     private final Topics topics;
     private final KafkaNodes nodes;
+    private final ShardAvailability availability;
     private final boolean createsTopics;
     private final int defaultPartitions;
 
     public MetadataApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         this.topics = broker.topics();
         this.nodes = nodes;
+        this.availability = broker.availability();
         this.createsTopics = configuration.get(KafkaSettings.AUTO_CREATE_TOPICS);
         this.defaultPartitions = configuration.get(KafkaSettings.DEFAULT_PARTITIONS);
     }
@@ -202,13 +205,16 @@ public final class MetadataApis {
         if (request.includeClusterAuthorizedOperations()) {
             response.setClusterAuthorizedOperations(AuthorizedOperations.ofCluster(call.session()));
         }
+        availability.probeAll();
         Map<Integer, List<Integer>> replicasByShard = new HashMap<>();
         for (Found each : found) {
             each.topic().ifPresent(topic -> {
                 for (int partition = 0; partition < topic.partitions(); partition++) {
                     int shard = topic.shardOf(partition);
                     List<Integer> replicas = replicasByShard.computeIfAbsent(shard, brokers::replicasOf);
-                    each.entry().partitions().add(partition(partition, brokers.leaderOf(shard), replicas));
+                    // Kafka's partitioners avoid only the partitions that have no leader.
+                    Optional<Node> leader = availability.isStuck(shard) ? Optional.empty() : brokers.leaderOf(shard);
+                    each.entry().partitions().add(partition(partition, leader, replicas));
                 }
                 if (request.includeTopicAuthorizedOperations()) {
                     each.entry()

@@ -15,6 +15,7 @@ import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardAvailability;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.tier.TierStatus;
@@ -237,6 +238,10 @@ public final class Broker implements Closeable {
     /** Returns this node's view of which node leads each shard, in shard order. The catalog shard comes first. */
     public List<Leadership> leaderships() {
         return shards.all().stream().map(Shard::leadership).toList();
+    }
+
+    public ShardAvailability availability() {
+        return shards.availability();
     }
 
     public Router router() {

@@ -12,6 +12,7 @@ import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.ShardAvailability;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.transaction.OffsetGuard;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -114,6 +115,9 @@ final class BrokerAssembly {
         snapshots.startOn(threads.maintenance(), storage.diskSpace());
         storage.startTiering(threads.maintenance());
         repeat("recovery of transactions", Duration.ofSeconds(1), transactions::step);
+        if (shards.count() > 1) {
+            repeat("probe of shards", ShardAvailability.PROBE_INTERVAL, shards.availability()::probeWaiting);
+        }
 
         BrokerStatus status = createStatus(snapshots, transactions);
         ClusterOperations cluster = clusterOperations(status);

@@ -135,6 +135,11 @@ final class QueueShards implements QueueHost {
     }
 
     @Override
+    public boolean isStuck(Topic topic, int partition) {
+        return shards.availability().isStuck(topic.shardOf(partition));
+    }
+
+    @Override
     public CompletableFuture<Topic> topic(String name) {
         return shards.withTopic(name, CompletableFuture::completedFuture);
     }
@@ -149,6 +154,7 @@ final class QueueShards implements QueueHost {
         List<Shard> followed = IntStream.range(0, topic.partitions())
                 .map(topic::shardOf)
                 .distinct()
+                .filter(shard -> !shards.availability().isStuck(shard))
                 .mapToObj(shards.all()::get)
                 .filter(shard -> !shard.leadership().isLeading())
                 .toList();

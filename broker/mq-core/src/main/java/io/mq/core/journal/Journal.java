@@ -62,6 +62,14 @@ public interface Journal extends Closeable {
     boolean isHealthy();
 
     /**
+     * Returns for how long a replicated journal has applied nothing although this node has proposed an entry, or 0 if it
+     * awaits none. A failed proposal does not end the wait.
+     */
+    default long commitWaitNanos() {
+        return 0;
+    }
+
+    /**
      * Refuses new commands and waits for the submitted commands to complete. {@link #view} still works afterwards, so
      * that a final checkpoint can be taken. If the wait times out, the journal fails.
      */

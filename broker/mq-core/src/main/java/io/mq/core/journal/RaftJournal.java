@@ -45,6 +45,9 @@ public final class RaftJournal extends QueuedJournal {
     private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesWritten = new AtomicLong();
 
+    /** When the {@linkplain #commitWaitNanos wait for a commit} began, or 0 if there is none. */
+    private final AtomicLong waitingSinceNanos = new AtomicLong();
+
     /** Held while the state machine is modified or viewed. */
     private final Object stateLock = new Object();
 
@@ -159,6 +162,7 @@ public final class RaftJournal extends QueuedJournal {
         Proposal proposal = new Proposal(groupCommit, onSettled, inFlightPermits::release);
         self[0] = proposal;
         inFlight.add(proposal);
+        waitingSinceNanos.compareAndSet(0, System.nanoTime());
         log.propose(proposal);
         if (!isHealthy()) {
             // The journal has failed concurrently. stop() fails all proposals in inFlight, but it may have run before
@@ -209,6 +213,15 @@ public final class RaftJournal extends QueuedJournal {
                 listener.entryApplied(Math.toIntExact(block.nextIndex() - block.firstIndex()), entry.remaining());
                 return List.of();
             });
+            restartCommitWait();
+        }
+
+        /** Clears the time first, so that a concurrent proposal is either seen here or starts the wait itself. */
+        private void restartCommitWait() {
+            waitingSinceNanos.set(0);
+            if (!inFlight.isEmpty()) {
+                waitingSinceNanos.set(System.nanoTime());
+            }
         }
 
         /**
@@ -247,6 +260,7 @@ public final class RaftJournal extends QueuedJournal {
                 listener.entryCommitted(own.ageNanos());
             }
             own.complete(() -> completions.forEach(Runnable::run));
+            restartCommitWait();
         }
 
         private List<Runnable> applyToState(
@@ -333,6 +347,12 @@ public final class RaftJournal extends QueuedJournal {
     @Override
     public long bytesWritten() {
         return bytesWritten.get();
+    }
+
+    @Override
+    public long commitWaitNanos() {
+        long since = waitingSinceNanos.get();
+        return since == 0 ? 0 : System.nanoTime() - since;
     }
 
     @Override

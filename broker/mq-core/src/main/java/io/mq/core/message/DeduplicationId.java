@@ -4,9 +4,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A publisher's id for a message, as 128 bits of its SHA-256 hash. The text itself is not stored. */
-public record DeduplicationId(long high, long low) {
+/**
+ * A publisher's id for a message, as 128 bits of its SHA-256 hash. The text itself is not stored.
+ *
+ * @param isForRetries whether the publisher repeats the id only in the same partition; not stored either
+ */
+public record DeduplicationId(long high, long low, boolean isForRetries) {
     private static final int CHARS_MAX = 256;
+    private static final String RETRY_PREFIX = "mq-retry:";
+
+    public DeduplicationId(long high, long low) {
+        this(high, low, false);
+    }
 
     /**
      * Returns empty for the empty string.
@@ -22,7 +31,7 @@ public record DeduplicationId(long high, long low) {
             return Optional.empty();
         }
         ByteBuffer hash = ByteBuffer.wrap(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
-        return Optional.of(new DeduplicationId(hash.getLong(), hash.getLong()));
+        return Optional.of(new DeduplicationId(hash.getLong(), hash.getLong(), text.startsWith(RETRY_PREFIX)));
     }
 
     /** Returns the partition for a message without a key, so that simultaneous repeats meet in one shard. */
@@ -39,9 +48,15 @@ public record DeduplicationId(long high, long low) {
                 .orElseThrow();
     }
 
+    /** Returns the id as the shards remember it. */
+    public DeduplicationId stored() {
+        return new DeduplicationId(high, low);
+    }
+
     public Windowed in(Topic topic) {
         return new Windowed(
-                this, TopicSetting.DEDUPLICATION_WINDOW.valueIn(topic.config()).toMillis());
+                stored(),
+                TopicSetting.DEDUPLICATION_WINDOW.valueIn(topic.config()).toMillis());
     }
 
     /** An id with the time for which it is to be remembered. */

@@ -22,6 +22,7 @@ import io.mq.core.read.BatchRecords;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.topic.Catalog;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -45,11 +46,12 @@ public final class BatchPublisher {
     private final ProducerOpener opener;
     private final Appender appender;
     private final Limits limits;
-    private final PartitionChooser partitioner = new PartitionChooser();
+    private final PartitionChooser partitioner;
     private final RegionBuffers regionBuffers = new RegionBuffers();
 
     public BatchPublisher(Shards shards, Appender appender, Limits limits, InstantSource clock) {
         this.shards = shards;
+        this.partitioner = new PartitionChooser(shards.availability());
         this.limiter = new ProducerLimiter(shards, limits.producersMax(), limits.producerPartitionsMax());
         this.opener = new ProducerOpener(shards, limiter, clock);
         this.appender = appender;
@@ -66,8 +68,9 @@ public final class BatchPublisher {
      *
      * @param topic the topic's current metadata
      * @param producer the epoch and next sequence numbers; only meaningful for an idempotent producer
+     * @param messageBytesMax the limit that applies to the topic
      */
-    public record Start(Topic topic, Opened producer) {}
+    public record Start(Topic topic, Opened producer, int messageBytesMax, List<Integer> unavailableShards) {}
 
     /**
      * Looks up the topic and, for an idempotent producer, starts a new epoch.
@@ -79,7 +82,11 @@ public final class BatchPublisher {
             CompletableFuture<Opened> opened = opening.producerId() == 0
                     ? CompletableFuture.completedFuture(new Opened(0, Map.of()))
                     : opener.open(topic, opening);
-            return opened.thenApply(producer -> new Start(topic, producer));
+            return opened.thenApply(producer -> new Start(
+                    topic,
+                    producer,
+                    limits.messageBytesMax(topic),
+                    shards.availability().avoided()));
         });
     }
 

@@ -46,7 +46,7 @@ public final class Deduplicator {
     public Optional<Place> find(Topic topic, DeduplicationId id) {
         long now = clock.millis();
         return shards.all().stream()
-                .flatMap(shard -> shard.state().deduplicationIds().find(topic.id(), id, now).stream())
+                .flatMap(shard -> shard.state().deduplicationIds().find(topic.id(), id.stored(), now).stream())
                 .map(RememberedId::place)
                 .findFirst();
     }
@@ -58,7 +58,7 @@ public final class Deduplicator {
      * @param bytes the size of the message that waits for the result
      */
     CompletableFuture<Optional<Place>> findDurable(Topic topic, PartitionId partition, DeduplicationId id, int bytes) {
-        List<Shard> others = IntStream.range(0, topic.shards() == 1 ? 0 : topic.partitions())
+        List<Shard> others = IntStream.range(0, topic.shards() == 1 || id.isForRetries() ? 0 : topic.partitions())
                 .map(topic::shardOf)
                 .filter(shard -> shard != topic.shardOf(partition.partition()))
                 .distinct()

@@ -1,18 +1,41 @@
 package io.mq.core.broker.publish;
 
 import io.mq.batch.Partitioner;
+import io.mq.core.broker.shard.ShardAvailability;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Topic;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Chooses the partition of a message: by its key, else by its deduplication id, else round-robin. Thread-safe. */
+/**
+ * Chooses the partition of a message: by its key, else by its deduplication id, else round-robin among the available
+ * partitions. Thread-safe.
+ */
 public final class PartitionChooser {
     private final Partitioner partitioner = new Partitioner();
+    private final ShardAvailability availability;
+
+    public PartitionChooser(ShardAvailability availability) {
+        this.availability = availability;
+    }
 
     public int choose(Topic topic, Optional<ByteBuffer> key, Optional<DeduplicationId> id) {
-        return key.isEmpty() && id.isPresent()
-                ? id.get().partition(topic.partitions())
-                : partitioner.choose(key, topic.partitions());
+        if (key.isEmpty() && id.isPresent()) {
+            return id.get().partition(topic.partitions());
+        }
+        int partition = partitioner.choose(key, topic.partitions());
+        return key.isPresent() || topic.shards() == 1 ? partition : nextAvailable(topic, partition);
+    }
+
+    /** Returns {@code first} if no partition is available. */
+    private int nextAvailable(Topic topic, int first) {
+        for (int skipped = 0; skipped < topic.partitions(); skipped++) {
+            int partition = (first + skipped) % topic.partitions();
+            if (availability.isAvailable(topic.shardOf(partition))) {
+                return partition;
+            }
+            partitioner.skipTurn();
+        }
+        return first;
     }
 }

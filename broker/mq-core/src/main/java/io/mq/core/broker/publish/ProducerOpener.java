@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Starts a new epoch for an idempotent producer. The catalog shard assigns the epoch, and the topic's other shards
- * adopt it. All these shards then reject the producer's earlier epochs.
+ * adopt it. All these shards then reject the producer's earlier epochs. A producer that writes to only one shard can
+ * ask that shard to assign its epochs, and then does not depend on the catalog shard.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -57,8 +58,13 @@ final class ProducerOpener {
     CompletableFuture<Opened> open(Topic topic, ProducerOpenRequest opening) {
         long producerId = opening.producerId();
         List<Shard> targets = targetShards(opening.shard());
-        limiter.requireRoomForProducer(producerId, topic, shards.catalog());
         Instant now = Instant.ofEpochMilli(clock.millis());
+        if (opening.hasShardEpochs() && opening.shard().isPresent() && topic.shards() > 1) {
+            Shard shard = shards.all().get(opening.shard().getAsInt());
+            limiter.requireRoomForProducer(producerId, topic, shard);
+            return shard.journal().submit(new OpenProducerCommand(producerId, topic.id(), now, opening.after()));
+        }
+        limiter.requireRoomForProducer(producerId, topic, shards.catalog());
         return open(new Attempt(topic, producerId, opening.after(), targets, now), ATTEMPTS);
     }
 

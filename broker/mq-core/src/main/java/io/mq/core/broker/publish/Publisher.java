@@ -39,11 +39,12 @@ public final class Publisher {
     private final Shards shards;
     private final Appender appender;
     private final Limits limits;
-    private final PartitionChooser partitioner = new PartitionChooser();
+    private final PartitionChooser partitioner;
 
     public Publisher(Topics topics, Shards shards, Appender appender, Limits limits) {
         this.topics = topics;
         this.shards = shards;
+        this.partitioner = new PartitionChooser(shards.availability());
         this.appender = appender;
         this.limits = limits;
     }

@@ -111,6 +111,11 @@ public record BudgetedJournal(
     }
 
     @Override
+    public long commitWaitNanos() {
+        return journal.commitWaitNanos();
+    }
+
+    @Override
     public void drain() {
         journal.drain();
     }

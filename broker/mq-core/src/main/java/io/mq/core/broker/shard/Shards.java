@@ -28,6 +28,7 @@ public final class Shards {
     private final Deletions deletions;
     private final BackgroundTasks tasks;
     private final Capacities capacities;
+    private final ShardAvailability availability;
 
     /**
      * Caches the result of {@code distributesCoordinators()} once it is true. The result depends on the shards' feature
@@ -51,6 +52,7 @@ public final class Shards {
         this.isReplicated = isReplicated;
         this.deletions = new Deletions(this::isRetentionHeld, nanoClock);
         this.tasks = new BackgroundTasks(nanoClock);
+        this.availability = new ShardAvailability(this.all, nanoClock);
     }
 
     private boolean isRetentionHeld(Optional<Topic> topic) {
@@ -72,6 +74,10 @@ public final class Shards {
     /** Returns the node's reported limits. */
     public Capacities capacities() {
         return capacities;
+    }
+
+    public ShardAvailability availability() {
+        return availability;
     }
 
     public List<Shard> all() {

@@ -11,6 +11,7 @@ import io.mq.core.broker.transaction.TransactionPlan.PlannedBatch;
 import io.mq.core.broker.transaction.TransactionRequest.Acks;
 import io.mq.core.broker.transaction.TransactionRequest.Offset;
 import io.mq.core.broker.transaction.TransactionRequest.Publish;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Validates a transaction's publishes and acks, chooses their partitions, and divides all parts among the shards.
@@ -55,7 +57,7 @@ public final class TransactionPlanner {
     private final BatchPublisher batchPublisher;
     private final Appender appender;
     private final StateMemory queueMemory;
-    private final PartitionChooser partitioner = new PartitionChooser();
+    private final PartitionChooser partitioner;
 
     public TransactionPlanner(
             Shards shards,
@@ -64,6 +66,7 @@ public final class TransactionPlanner {
             Appender appender,
             StateMemory queueMemory) {
         this.shards = shards;
+        this.partitioner = new PartitionChooser(shards.availability());
         this.state = shards.state();
         this.publisher = publisher;
         this.batchPublisher = batchPublisher;
@@ -108,9 +111,34 @@ public final class TransactionPlanner {
         request.offsets().forEach(draft::add);
         request.acks().forEach(draft::add);
         for (int index = 0; index < request.publishes().size(); index++) {
-            draft.add(index, request.publishes().get(index), now);
+            draft.addPublish(request, index, now);
         }
         return draft.toPlan();
+    }
+
+    /**
+     * Only the coordinator recognizes a retry, so it must not depend on round-robin, the partition count or availability.
+     * The client alone knows whether an earlier attempt may have committed, so a replacement is merely suggested.
+     */
+    private int coordinatorFor(TransactionRequest request, Topic topic) {
+        int shard = Bounds.require(
+                "coordinator_shard", request.coordinator().orElse(topic.shardOf(0)), 0, shards.count() - 1);
+        if (!shards.availability().isStuck(shard) || !shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
+            return shard;
+        }
+        int other = IntStream.range(0, topic.partitions())
+                .map(topic::shardOf)
+                .filter(shards.availability()::isAvailable)
+                .findFirst()
+                .orElse(shard);
+        if (other == shard || request.id().isEmpty()) {
+            return other;
+        }
+        throw BrokerException.of(
+                Reason.NOT_LEADER,
+                "shard %d cannot commit; retry, with coordinator_shard %d unless an earlier attempt had an unknown outcome"
+                        .formatted(shard, other),
+                Map.of("coordinator_shard", Integer.toString(other)));
     }
 
     private void requireRoom(Topic topic, Publish publish, Duration delay) {
@@ -206,12 +234,12 @@ public final class TransactionPlanner {
             }
         }
 
-        void add(int index, Publish publish, Instant now) {
+        void addPublish(TransactionRequest request, int index, Instant now) {
+            Publish publish = request.publishes().get(index);
             Topic topic = state.requireTopic(publish.topic());
             Duration delay = publish.due().from(now);
             if (byShard.isEmpty() && publish.partition().isEmpty()) {
-                // Only the coordinator recognizes a retry, so it must not depend on round-robin or the partition count.
-                byShard.put(topic.shardOf(0), new ShardDraft());
+                byShard.put(coordinatorFor(request, topic), new ShardDraft());
             }
             Optional<DeduplicationId> id = publish.deduplicationId();
             Optional<Place> earlier =

@@ -15,9 +15,14 @@ import java.util.OptionalLong;
  * A whole transaction, as a client sends it.
  *
  * @param id empty if the client does not need to resolve a lost response
+ * @param coordinator the shard that replaces that of partition 0, if the first part is a publish without a partition
  */
 public record TransactionRequest(
-        Optional<RequestId> id, List<Publish> publishes, List<Acks> acks, List<Offset> offsets) {
+        Optional<RequestId> id,
+        List<Publish> publishes,
+        List<Acks> acks,
+        List<Offset> offsets,
+        OptionalInt coordinator) {
 
     /** Bounds the time for which one transaction occupies the thread that applies commands. */
     private static final int ENTRIES_MAX = 1000;
@@ -40,6 +45,10 @@ public record TransactionRequest(
                 MESSAGES_MAX);
         requireAtMost(
                 "tokens", acks.stream().mapToInt(each -> each.tokens.size()).sum(), MESSAGES_MAX);
+    }
+
+    public TransactionRequest(Optional<RequestId> id, List<Publish> publishes, List<Acks> acks, List<Offset> offsets) {
+        this(id, publishes, acks, offsets, OptionalInt.empty());
     }
 
     /** Counts all text, because a request may wait before its names and tokens are validated. */

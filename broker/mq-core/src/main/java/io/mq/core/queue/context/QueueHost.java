@@ -65,6 +65,9 @@ public interface QueueHost {
 
     boolean leads(Topic topic, int partition);
 
+    /** Returns whether the partition's shard has stopped committing, while another shard is available. */
+    boolean isStuck(Topic topic, int partition);
+
     /** Looks up a topic, including a new topic whose creation this node has not applied yet. */
     CompletableFuture<Topic> topic(String name);
 

@@ -78,6 +78,10 @@ public final class Dispatcher {
         final PlainLeasePlanner plainPlanner;
         boolean isBusy;
         long busySinceNanos;
+
+        /** The members that wait for the lease command in flight. */
+        List<MemberCredit> waiting = List.of();
+
         OptionalLong failedAt = OptionalLong.empty();
 
         /** Set by a cache miss, and null again once the partition has leased messages or has none to offer. */
@@ -85,6 +89,11 @@ public final class Dispatcher {
 
         Source(PlainLeasePlanner plainPlanner) {
             this.plainPlanner = plainPlanner;
+        }
+
+        void releaseWaiting() {
+            waiting.forEach(credit -> credit.member().hasLeaseInFlight = false);
+            waiting = List.of();
         }
     }
 
@@ -298,6 +307,11 @@ public final class Dispatcher {
                 BacklogSummary summary = backlog.summary(now, retries);
                 Source source = sources.computeIfAbsent(
                         partition, first -> new Source(new PlainLeasePlanner(context, backlog.id(), members)));
+                boolean isStuck = context.host().isStuck(topic, partition);
+                if (isStuck) {
+                    // A member has one lease command at a time, so this one would keep it from the other shards.
+                    source.releaseWaiting();
+                }
                 if (source.download != null && source.download.blocks(summary)) {
                     return;
                 }
@@ -309,7 +323,15 @@ public final class Dispatcher {
                 if (!hasMessages) {
                     source.download = null;
                 }
-                if (!isBackingOff && context.memory().mayLease(summary) && (hasMessages || summary.isDue())) {
+                if (isStuck && hasMessages) {
+                    // Otherwise an empty response would wrongly say that no message is ready.
+                    BrokerException reason = BrokerException.notLeading("a shard of the topic cannot commit; retry");
+                    members.forEach(member -> member.leaseFailed(reason));
+                }
+                if (!isStuck
+                        && !isBackingOff
+                        && context.memory().mayLease(summary)
+                        && (hasMessages || summary.isDue())) {
                     offers.add(new Offer(backlog.id(), source, summary, unread));
                 }
             });
@@ -361,6 +383,7 @@ public final class Dispatcher {
             moveToBack(credit.member());
         }
         offer.source.isBusy = true;
+        offer.source.waiting = chosen;
         offer.source.busySinceNanos = context.nanoTime();
         offer.source.plainPlanner.endIsolationWait();
         firstPartition = offer.queue.partition().partition() + 1;
@@ -371,7 +394,8 @@ public final class Dispatcher {
                             returnPermits.accept(failure == null ? granted : List.of());
                             offer.source.isBusy = false;
                             offer.source.download = null;
-                            chosen.forEach(credit -> credit.member().hasLeaseInFlight = false);
+                            boolean isAwaited = !offer.source.waiting.isEmpty();
+                            offer.source.releaseWaiting();
                             if (failure == null) {
                                 for (int i = 0; i < demands.size(); i++) {
                                     deliver(
@@ -380,7 +404,8 @@ public final class Dispatcher {
                                             new LeasedBatch.Share(
                                                     offer.queue,
                                                     demands.get(i).lease().id(),
-                                                    granted.get(i)));
+                                                    granted.get(i)),
+                                            isAwaited);
                                 }
                             } else if (Failures.cause(failure) instanceof SegmentNotCachedException miss) {
                                 awaitDownload(
@@ -416,8 +441,9 @@ public final class Dispatcher {
         var unused = nextAttempt.whenComplete((done, failure) -> wake());
     }
 
-    private void deliver(Offer offer, Member member, LeasedBatch.Share share) {
-        if (!members.contains(member) || context.findPause(group).isPresent()) {
+    /** @param isAwaited false if the member has stopped waiting, and may have spent its credit elsewhere */
+    private void deliver(Offer offer, Member member, LeasedBatch.Share share, boolean isAwaited) {
+        if (!isAwaited || !members.contains(member) || context.findPause(group).isPresent()) {
             context.settleInBackground(topic, share.queue(), share.released());
             return;
         }

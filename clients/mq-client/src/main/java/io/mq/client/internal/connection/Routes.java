@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Holds a {@link Route} to each shard's leader and to each group coordinator. Calls that do not belong to a shard use
  * the route of shard 0.
  *
- * <p>Confined to the event loop, except for {@link #first}.
+ * <p>Confined to the event loop, except where a method says otherwise.
  */
 public final class Routes {
 
@@ -32,7 +32,7 @@ public final class Routes {
     private final Map<String, Route> coordinators = new HashMap<>();
 
     /** The latest leader update from a server, or null before the first update. */
-    private Leader latest;
+    private volatile Leader latest;
 
     private boolean hasStoppedWaiting;
 
@@ -92,6 +92,16 @@ public final class Routes {
     /** Returns whether consumers should read each partition directly from the leader of its shard. */
     public boolean spreadsReaders() {
         return latest != null && latest.getSpreadsReaders();
+    }
+
+    /** Returns the shards that the server last reported as unable to commit. Thread-safe. */
+    public List<Integer> unavailableShards() {
+        return latest == null ? List.of() : latest.getUnavailableShardsList();
+    }
+
+    /** See {@link Leader#getIndependentShards}. Thread-safe. */
+    public boolean hasIndependentShards() {
+        return latest != null && latest.getIndependentShards();
     }
 
     void updateLeaders(Leader leader) {

@@ -57,6 +57,11 @@ final class ProducerEpochTracker {
         latest.ifPresent(init::setAfterEpoch);
     }
 
+    /** Returns whether the epoch is known. Before the first stream, this means that the id has never been used. */
+    boolean isKnown() {
+        return latest.isPresent();
+    }
+
     /** Records that a stream has opened with this epoch. */
     void onStreamOpened(int epoch) {
         latest = OptionalInt.of(epoch);

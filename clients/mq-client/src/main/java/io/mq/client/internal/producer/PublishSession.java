@@ -54,6 +54,8 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
                 .setTopic(topic)
                 .setProducerId(producerId)
                 .setShard(shard)
+                // Other processes may open an explicit id through shard 0, and must fence this one.
+                .setShardEpochs(epochs.isKnown() && connection.routes().hasIndependentShards())
                 .build();
         this.epochs = epochs;
         this.connection = connection;
