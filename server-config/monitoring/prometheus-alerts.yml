@@ -261,6 +261,22 @@ groups:
           summary: "{{ $labels.instance }} takes no part in shard {{ $labels.shard }}"
           description: GET /health at that node says why.
 
+      - alert: MqShardQuorumLost
+        expr: max by (job, shard) (mq_shard_quorum_lost) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Shard {{ $labels.shard }} of {{ $labels.job }} has a leader, but no majority stores its entries
+          description: Run mq cluster describe, which names the voters and the next step.
+
+      - alert: MqShardUnderReplicated
+        expr: max by (job, shard) (mq_shard_failing_voters) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Shard {{ $labels.shard }} of {{ $labels.job }} has voters that do not replicate
+          description: Stop no other node. Run mq cluster describe, which names the voters and the next step.
+
       - alert: MqReplicaBehind
         expr: max by (job, shard, node) (mq_shard_lag_entries) > 10000
         for: 10m
@@ -275,4 +291,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Shard {{ $labels.shard }} of {{ $labels.job }} keeps electing leaders
-          description: Look for overloaded nodes, or raise mq.cluster.election-timeout.
+          description: Run mq cluster describe for the likely cause. Relieve overloaded nodes, or raise mq.cluster.election-timeout.

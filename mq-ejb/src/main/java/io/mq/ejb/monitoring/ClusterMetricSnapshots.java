@@ -34,6 +34,16 @@ final class ClusterMetricSnapshots {
         all.add(gauge("mq_shard_term", "The Raft term of this node's replica.", shards, Shard::term));
         all.add(lags(shards));
         all.add(gauge(
+                "mq_shard_failing_voters",
+                "Voters that do not replicate. Reported by the leader.",
+                shards,
+                Shard::failingVoters));
+        all.add(gauge(
+                "mq_shard_quorum_lost",
+                "1 if this node leads the shard, but no majority of the voters stores new entries.",
+                shards,
+                shard -> shard.isQuorumLost() ? 1 : 0));
+        all.add(gauge(
                 "mq_shard_checksum_confirmed_index",
                 "The last Raft index at which this replica's checksum matched a majority.",
                 shards,

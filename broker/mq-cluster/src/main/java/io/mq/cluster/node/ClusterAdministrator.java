@@ -219,7 +219,23 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
         }
     }
 
+    /** Retries, because a removal makes the coordinator move leaders and voters, and Raft allows one change at a time. */
     private void remove(String shard, String replica) {
+        long end = System.nanoTime() + election.extend(COMMIT_TIMEOUT).toNanos();
+        while (true) {
+            try {
+                removeOnce(shard, replica);
+                return;
+            } catch (BrokerException e) {
+                if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    private void removeOnce(String shard, String replica) {
         ObservedCluster observed = observeCluster();
         if (leader(observed, shard).peerId().equals(replica)) {
             handOverFrom(observed, shard, replica);

@@ -55,6 +55,7 @@ final class ClusterMaintenance {
     private final VoterCoordinator voters;
     private final RemovalDetector removal;
     private final PeerStates peerStates;
+    private final ElectionDiagnosis diagnosis;
 
     /** The peer ids of the other nodes that were reachable in the previous step. */
     private Set<String> previouslyReachable = Set.of();
@@ -103,11 +104,13 @@ final class ClusterMaintenance {
         this.coordinator = new LeaderCoordinator(peers, ratis.electionTimeout(), task, nanoClock);
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.peerStates = new PeerStates(peers, nanoClock);
+        this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), nanoClock);
         this.removal = new RemovalDetector(peers, ratis.electionTimeout(), nanoClock);
     }
 
     /** @param canServe whether this node has finished starting, and its storage is healthy enough for it to lead */
     void step(boolean canServe, FsyncLatency disk) throws IOException {
+        diagnosis.beginStep(disk);
         // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
         boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isFetchingSnapshot);
         hasBeenReady |= isReady();
@@ -125,6 +128,10 @@ final class ClusterMaintenance {
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
             problem = WAS_REMOVED;
         }
+        diagnosis.endStep(shards.stream()
+                .filter(shard -> shard.monitor().elections().isRepeating())
+                .map(ReplicaMaintenance::shard)
+                .toList());
     }
 
     private void announce(NodeInfo next) {
@@ -224,6 +231,11 @@ final class ClusterMaintenance {
         boolean leadsAnyShard = shards.stream().anyMatch(ReplicaMaintenance::isLeading);
         shards.forEach(shard -> shard.setNodeLagging(isLagging, leadsAnyShard));
         isKeepingUp = !disk.isHung() && shards.stream().allMatch(ReplicaMaintenance::isFit);
+        for (ReplicaMaintenance shard : shards) {
+            Optional<ShardStatus> own = Optional.ofNullable(open.get(shard.shard()));
+            shard.monitor().step(self.peerId(), isKeepingUp, diagnosis.wasPaused(), own, others);
+            voters.setFindings(shard.shard(), shard.monitor().replication().findings());
+        }
         fullVoter = open.values().stream()
                 .flatMap(shard -> PeerStates.findFullVoter(others, members, shard).stream())
                 .findFirst();
@@ -372,6 +384,14 @@ final class ClusterMaintenance {
                         Stream.of(problem, snapshotProblem), shards.stream().map(ReplicaMaintenance::problem))
                 .filter(text -> !text.isEmpty())
                 .distinct()
+                .toList();
+    }
+
+    /** Returns the problems of whole shards, which leave this node ready. */
+    List<String> shardProblems() {
+        return Stream.concat(
+                        shards.stream().flatMap(shard -> shard.monitor().replication().report().problem().stream()),
+                        diagnosis.problem().stream())
                 .toList();
     }
 

@@ -74,7 +74,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private static final Logger LOG = System.getLogger(ClusterNode.class.getName());
 
-    private static final long TICK_MILLIS = 250;
+    static final long TICK_MILLIS = 250;
     private static final long STOP_SECONDS = 5;
 
     /**
@@ -297,6 +297,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         report = reporting;
         serving.addTasks(tasks);
         serving.addWarningSource(maintenance::warnings);
+        serving.addProblemSource(maintenance::shardProblems);
         serving.addProblemSource(() -> shardComponents.stream()
                 .flatMap(components -> Stream.of(
                         components.checksums().dispute(), components.fetcher().problem()))

@@ -63,6 +63,7 @@ final class ReplicaMaintenance {
     private final ReplicaStallDetector stall;
     private final FullDiskRecovery fullDisk;
     private final LagDetector lag;
+    private final ShardMonitor monitor;
     private final Duration successorDelay;
 
     /** All members seen since startup, by peer id. */
@@ -122,6 +123,7 @@ final class ReplicaMaintenance {
         this.stall = new ReplicaStallDetector(nanoClock);
         this.fullDisk = new FullDiskRecovery(components, nanoClock);
         this.lag = new LagDetector(components.shard(), election);
+        this.monitor = new ShardMonitor(components.replica(), election, nanoClock);
         this.successorDelay = election.extend(SUCCESSOR_DELAY);
         this.votingNanos = nanoClock.getAsLong();
         this.successorNanos = votingNanos;
@@ -165,9 +167,9 @@ final class ReplicaMaintenance {
             isUpToDate = false;
             return closed(FullDiskRecovery.PROBLEM, reportedLeader(members, others));
         }
-        // If the replica is stalled, reopen its log only if the log is already closed. Closing it would hang, because
-        // that waits until all committed entries are applied.
-        if (!isStalled || !components.replica().isOpen()) {
+        // If the replica or its disk is stalled, reopen its log only if the log is already closed. Closing it would
+        // hang, because that waits until all committed entries are applied.
+        if (!(isStalled || disk.isHung()) || !components.replica().isOpen()) {
             reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
@@ -199,6 +201,10 @@ final class ReplicaMaintenance {
             askForSuccessor(self, members, known);
         }
         return Optional.of(known);
+    }
+
+    ShardMonitor monitor() {
+        return monitor;
     }
 
     boolean isLagging() {
@@ -417,6 +423,7 @@ final class ReplicaMaintenance {
     }
 
     void clearLeader() {
+        monitor.replication().suspend();
         stepAside(Optional.empty());
     }
 
@@ -463,6 +470,8 @@ final class ReplicaMaintenance {
                 term,
                 elections.get(),
                 lags,
+                monitor.replication().report().failingVoters(),
+                monitor.replication().report().isQuorumLost(),
                 components.fetcher().installed(),
                 components.fetcher().failed(),
                 components.fetcher().bytesReceived(),

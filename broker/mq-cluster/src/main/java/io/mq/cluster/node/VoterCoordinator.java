@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.node.ReplicationMonitor.Findings;
 import io.mq.cluster.placement.ShardVoters;
 import io.mq.cluster.placement.VoterChange;
 import io.mq.cluster.placement.VoterPlacement;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +28,8 @@ import java.util.stream.Collectors;
  * the changes, and the shard's leader commits them through Raft. On every node, it warns if a zone has the majority
  * of a shard's voters.
  *
+ * <p>A leader itself replaces the voters that do not replicate, because such a voter may be the coordinator.
+ *
  * <p>Confined to one thread, except for {@link #warnings}. Never blocks.
  */
 final class VoterCoordinator {
@@ -33,8 +37,8 @@ final class VoterCoordinator {
     private static final Logger LOG = System.getLogger(VoterCoordinator.class.getName());
 
     /**
-     * How long a voter may be unreachable before an observer replaces it. This is enough time for a reboot. There is no
-     * reason to wait longer: observers already have all data, so a replacement is cheap.
+     * How long a voter may be unreachable or failing before an observer replaces it. This is enough time for a reboot.
+     * There is no reason to wait longer: observers already have all data, so a replacement is cheap.
      */
     static final Duration REPLACE_AFTER = Duration.ofSeconds(30);
 
@@ -54,6 +58,8 @@ final class VoterCoordinator {
 
     /** The last announced zone of each replica, by peer id. It is kept while the replica is unreachable. */
     private final Map<String, String> knownZones = new HashMap<>();
+
+    private final Map<String, Findings> findings = new TreeMap<>();
 
     private volatile List<String> warnings = List.of();
 
@@ -82,21 +88,10 @@ final class VoterCoordinator {
         trackUnreachable(replicas, reachable, now);
         Zones zones = trackZones(replicas, present);
         updateWarnings(zones, shards);
-        boolean isDue = now - askedNanos >= INTERVAL.toNanos();
-        if (!isDue || !LeaderCoordinator.isCoordinator(self, present)) {
+        if (now - askedNanos < INTERVAL.toNanos()) {
             return;
         }
-        List<ShardVoters> settled = shards.entrySet().stream()
-                .filter(shard -> shard.getValue().isConfigurationCommitted())
-                .map(shard -> voters(shard.getKey(), shard.getValue()))
-                .toList();
-        for (VoterChange change : VoterPlacement.propose(
-                replicationFactor,
-                zones,
-                reachable,
-                peersOf(present, NodeInfo::mayLead),
-                longUnreachable(now),
-                settled)) {
+        for (VoterChange change : propose(self, present, zones, shards)) {
             askedNanos = now;
             Optional<String> leader = shards.get(change.shard()).leader();
             present.stream()
@@ -104,6 +99,47 @@ final class VoterCoordinator {
                     .findFirst()
                     .ifPresent(node -> ask(node, change));
         }
+    }
+
+    private List<VoterChange> propose(
+            String self, List<NodeInfo> present, Zones zones, Map<String, ShardStatus> shards) {
+        List<ShardVoters> settled = shards.entrySet().stream()
+                .filter(shard -> shard.getValue().isConfigurationCommitted())
+                .map(shard -> voters(shard.getKey(), shard.getValue()))
+                .toList();
+        Set<String> failing = inAnyShard(Findings::failing);
+        Set<String> working = peersOf(present, node -> !failing.contains(node.peerId()));
+        Set<String> eligible = peersOf(present, node -> node.mayLead() && working.contains(node.peerId()));
+        List<VoterChange> replacements = new ArrayList<>();
+        findings.forEach((shard, found) -> {
+            if (!found.replaceable().isEmpty() && leads(self, shards.get(shard))) {
+                VoterPlacement.propose(replicationFactor, zones, working, eligible, found.replaceable(), settled)
+                        .stream()
+                        .filter(change -> change.shard().equals(shard))
+                        .forEach(replacements::add);
+            }
+        });
+        if (!replacements.isEmpty() || !LeaderCoordinator.isCoordinator(self, present)) {
+            return replacements;
+        }
+        Set<String> proven = new TreeSet<>(eligible);
+        if (settled.stream().allMatch(shard -> shard.voters().size() >= replicationFactor)) {
+            proven.removeAll(inAnyShard(Findings::onProbation));
+        }
+        return VoterPlacement.propose(
+                replicationFactor, zones, working, proven, longUnreachable(nanoClock.getAsLong()), settled);
+    }
+
+    private static boolean leads(String nodeId, ShardStatus shard) {
+        return shard != null && shard.leader().map(ClusterIdentity::nodeOf).equals(Optional.of(nodeId));
+    }
+
+    private Set<String> inAnyShard(Function<Findings, Set<String>> which) {
+        return findings.values().stream().map(which).flatMap(Set::stream).collect(Collectors.toSet());
+    }
+
+    void setFindings(String shard, Findings found) {
+        findings.put(shard, found);
     }
 
     private static Set<String> peersOf(List<NodeInfo> nodes, Predicate<NodeInfo> which) {

@@ -1,14 +1,17 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratisfixes.GuardedServer;
+import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.error.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,7 +42,11 @@ public final class ShardMembership {
     /** How long an election that outlasts its transfer is awaited. */
     private static final Duration LATE_ELECTION_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** Transfers rarely time out, so no thread is kept for them. */
+    private static final Executor NEW_THREAD =
+            task -> ClusterThreads.named("mq-transfer").newThread(task).start();
 
     /**
      * The results of a transfer that failed before Ratis set its timeout. Ratis leaves such a transfer pending, and
@@ -159,7 +166,7 @@ public final class ShardMembership {
                 var unused = requestTransfer(null);
             }
             return isTimeout(failure)
-                    ? awaitElection(peerId, failure, System.nanoTime() + LATE_ELECTION_TIMEOUT.toNanos())
+                    ? CompletableFuture.runAsync(() -> awaitElection(peerId, failure), NEW_THREAD)
                     : CompletableFuture.failedFuture(failure);
         });
     }
@@ -169,15 +176,14 @@ public final class ShardMembership {
         return failure.toString().contains("TIMED_OUT");
     }
 
-    private CompletableFuture<Void> awaitElection(String peerId, Throwable timeout, long endNanos) {
-        Optional<String> leader = replica.leader();
-        if (leader.isEmpty() && System.nanoTime() - endNanos < 0) {
-            return CompletableFuture.runAsync(() -> {}, NEXT_POLL)
-                    .thenCompose(waited -> awaitElection(peerId, timeout, endNanos));
+    private void awaitElection(String peerId, Throwable timeout) {
+        long start = System.nanoTime();
+        while (replica.leader().isEmpty() && System.nanoTime() - start < LATE_ELECTION_TIMEOUT.toNanos()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
-        return leader.equals(Optional.of(peerId))
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(timeout);
+        if (!replica.leader().equals(Optional.of(peerId))) {
+            throw new CompletionException(Failures.cause(timeout));
+        }
     }
 
     /** @param successor the next leader, or null to step down */

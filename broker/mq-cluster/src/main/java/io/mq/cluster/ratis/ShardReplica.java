@@ -315,6 +315,14 @@ public final class ShardReplica {
                 matchIndexes(division));
     }
 
+    /** Returns the followers that have not answered this leader for the given time. Empty unless this replica leads. */
+    public Set<String> followersSilentFor(Duration time) throws IOException {
+        return division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .filter(follower -> follower.getLastRpcElapsedTimeMs() > time.toMillis())
+                .map(follower -> follower.getId().getId().toStringUtf8())
+                .collect(Collectors.toSet());
+    }
+
     private static Set<String> ids(Collection<RaftPeer> peers) {
         return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toCollection(TreeSet::new));
     }

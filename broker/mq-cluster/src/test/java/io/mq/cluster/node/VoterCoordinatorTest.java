@@ -2,6 +2,7 @@ package io.mq.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cluster.node.ReplicationMonitor.Findings;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.NodeAddresses;
@@ -174,6 +175,28 @@ class VoterCoordinatorTest {
 
         coordinator.step("n2", inZones("a", "b", ""), threeOfFour());
         assertThat(coordinator.warnings()).isEmpty();
+    }
+
+    @Test
+    void leaderReplacesStuckCoordinatorButOnlyWithAWorkingObserver() {
+        List<NodeInfo> present = nodes("n1", "n2", "n3", "n4");
+        coordinator.setFindings("0", new Findings(Set.of("n1.1", "n4.1"), Set.of("n1.1"), Set.of()));
+        coordinator.step("n2", present, threeOfFour());
+        coordinator.setFindings("0", new Findings(Set.of("n1.1"), Set.of("n1.1"), Set.of("n4.1")));
+        coordinator.step("n3", present, threeOfFour());
+        assertThat(asked).isEmpty();
+        coordinator.step("n2", present, threeOfFour());
+        assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional[n1.1]]");
+    }
+
+    @Test
+    void observerOnProbationIsPromotedOnlyIfAVoterIsMissing() throws IOException {
+        List<NodeInfo> present = inZones("a", "b", "b", "c");
+        coordinator.setFindings("0", new Findings(Set.of(), Set.of(), Set.of("n4.1")));
+        coordinator.step("n1", present, threeOfFour());
+        assertThat(asked).isEmpty();
+        coordinator.step("n1", present, shard(Set.of("n1.1", "n2.1"), Set.of("n4.1")));
+        assertThat(asked).hasSize(1);
     }
 
     @Test

@@ -23,6 +23,9 @@ public record ClusterDescription(
         int featureLevel,
         int featureLevelKnown) {
 
+    /** Marks the problem of a leader that cannot commit. Nodes exchange their problems as text. */
+    public static final String QUORUM_LOST = "has lost its quorum";
+
     /**
      * The status of one node.
      *

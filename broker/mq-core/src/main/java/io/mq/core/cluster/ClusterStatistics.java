@@ -20,6 +20,8 @@ public record ClusterStatistics(int presentNodes, List<Shard> shards, Optional<I
      * @param role {@link Role#ABSENT} if the replica is not participating in the shard
      * @param elections the number of Raft terms started
      * @param lagEntries on the leader, the number of log entries that each follower has not confirmed, by node name
+     * @param failingVoters on the leader, the number of voters that do not replicate
+     * @param isQuorumLost on the leader, whether no majority of the voters stores new entries
      * @param snapshotsReceived the number of snapshots installed from other nodes
      * @param snapshotsFailed the number of incoming snapshot transfers that failed
      * @param snapshotBytesReceived the bytes received in successful and failed transfers
@@ -34,6 +36,8 @@ public record ClusterStatistics(int presentNodes, List<Shard> shards, Optional<I
             long term,
             long elections,
             Map<String, Long> lagEntries,
+            int failingVoters,
+            boolean isQuorumLost,
             long snapshotsReceived,
             long snapshotsFailed,
             long snapshotBytesReceived,

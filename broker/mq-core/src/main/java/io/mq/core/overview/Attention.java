@@ -130,7 +130,12 @@ public final class Attention {
         // Every node reports the same transactions in doubt, which are listed once for the whole cluster.
         node.problems().stream()
                 .filter(problem -> !sample.self().inDoubt().equals(Optional.of(problem)))
-                .forEach(problem -> addProblem(isDown ? Severity.CRITICAL : Severity.WARNING, node.nodeId(), problem));
+                .forEach(problem -> addProblem(
+                        isDown || problem.contains(ClusterDescription.QUORUM_LOST)
+                                ? Severity.CRITICAL
+                                : Severity.WARNING,
+                        node.nodeId(),
+                        problem));
     }
 
     private void addProblem(Severity severity, String node, String problem) {

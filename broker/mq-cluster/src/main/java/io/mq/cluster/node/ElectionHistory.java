@@ -1,0 +1,64 @@
+package io.mq.cluster.node;
+
+import io.mq.cluster.ratis.ElectionTimeout;
+import io.mq.cluster.ratis.ShardStatus;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongSupplier;
+
+/**
+ * Counts a shard's recent unplanned elections. Ratis does not say why a term began, so a term counts if this replica
+ * had lost contact with the leader just before. In a leadership transfer, the leader is heard until the term changes.
+ *
+ * <p>Confined to one thread.
+ */
+final class ElectionHistory {
+
+    static final Duration WINDOW = Duration.ofMinutes(5);
+
+    /** More than a crash causes, even with split votes. */
+    static final int REPEATED = 5;
+
+    private final ElectionTimeout timeout;
+    private final LongSupplier nanoClock;
+
+    /** The times of the last {@link #REPEATED} elections. */
+    private final Deque<Long> elections = new ArrayDeque<>();
+
+    /** Negative until the first leader is known, because a cold start may take several terms. */
+    private long term = -1;
+
+    private boolean hadContact;
+
+    ElectionHistory(ElectionTimeout timeout, LongSupplier nanoClock) {
+        this.timeout = timeout;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Records the current term.
+     *
+     * @param silence the time since the leader was heard; zero on the leader
+     * @param wasPaused whether this process has just been paused, and so could not notice a silence
+     */
+    void step(ShardStatus status, Duration silence, boolean wasPaused) {
+        if (term < 0 && status.leader().isEmpty()) {
+            return;
+        }
+        if (term >= 0 && status.term() > term && (!hadContact || wasPaused)) {
+            if (elections.size() == REPEATED) {
+                elections.remove();
+            }
+            elections.add(nanoClock.getAsLong());
+        }
+        term = status.term();
+        // Heartbeats are due after half the timeout. A limit of the whole timeout would often pass between two steps.
+        hadContact = status.leader().isPresent()
+                && silence.compareTo(timeout.min().multipliedBy(3).dividedBy(4)) < 0;
+    }
+
+    boolean isRepeating() {
+        return elections.size() == REPEATED && nanoClock.getAsLong() - elections.element() < WINDOW.toNanos();
+    }
+}
