@@ -15,6 +15,7 @@ import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import io.mq.core.state.transaction.TransactionRow;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,12 +53,13 @@ final class CommitProtocol {
      */
     record Outcome(TransactionStatus status, boolean isDuplicate, Map<Integer, TransactionResult> results) {}
 
-    /** Repeats a participant's decision after a failure. */
+    /** Repeats a step in one shard after a failure. */
     interface Retries {
         /** Outlasts an election, so that the client's next transaction does not overtake this one. */
-        Retries TIMED = decision -> Attempts.of(decision, failure -> true);
+        Retries TIMED = Attempts::of;
 
-        CompletableFuture<TransactionResult> run(Supplier<CompletableFuture<TransactionResult>> decision);
+        CompletableFuture<TransactionResult> run(
+                Supplier<CompletableFuture<TransactionResult>> step, Predicate<Throwable> isRetriable);
     }
 
     private final List<Shard> shards;
@@ -79,19 +82,36 @@ final class CommitProtocol {
         TransactionHeader asParticipant = header.forParticipants(plan.coordinator());
         return inEach(
                         header.participants(),
-                        shard -> shard.journal()
-                                .submit(new PrepareCommand(
-                                        asParticipant, now, plan.parts().get(shard.number()))))
+                        shard -> acrossLeaderChange(
+                                shard,
+                                () -> shard.journal()
+                                        .submit(new PrepareCommand(
+                                                asParticipant, now, plan.parts().get(shard.number())))))
                 // The coordinator never hears of this attempt, so its number stays usable for a retry.
                 .exceptionallyCompose(failure -> failAfter(rollBackParticipants(header), failure))
                 .thenCompose(votes -> votes.values().stream()
                         .flatMap(vote -> vote.refusal().stream())
                         .findFirst()
                         .map(refusal -> concludeAfterRefusal(header, plan, refusal))
-                        .orElseGet(() -> submitToCoordinator(header, plan, now)
+                        .orElseGet(() -> acrossLeaderChange(
+                                        shards.get(plan.coordinator()), () -> submitToCoordinator(header, plan, now))
                                 .exceptionallyCompose(
                                         failure -> failAfter(resolve(asParticipant, header.participants()), failure))
                                 .thenCompose(result -> conclude(header, plan, result))));
+    }
+
+    /**
+     * Repeats a step that a leader change has refused. Giving up would nack the messages that other shards have
+     * prepared, so the client's retry would fail. A step with an unknown outcome is not repeated, because a late copy of
+     * a prepare could commit a second time. A lagging node gives up at once, so that the client tries another.
+     */
+    private CompletableFuture<TransactionResult> acrossLeaderChange(
+            Shard shard, Supplier<CompletableFuture<TransactionResult>> step) {
+        return retries.run(
+                step,
+                failure -> failure instanceof BrokerException refusal
+                        && refusal.reason() == Reason.NOT_LEADER
+                        && !shard.leadership().isLagging());
     }
 
     private CompletableFuture<TransactionResult> submitToCoordinator(
@@ -206,7 +226,9 @@ final class CommitProtocol {
     /** Like {@link #finish} for a decided transaction, but fails unless all participants confirm. */
     CompletableFuture<Map<Integer, TransactionResult>> forward(
             Shard coordinator, TransactionHeader header, boolean isCommit) {
-        return inEach(header.participants(), shard -> retries.run(() -> decideIn(shard, header, isCommit)))
+        return inEach(
+                        header.participants(),
+                        shard -> retries.run(() -> decideIn(shard, header, isCommit), failure -> true))
                 .thenApply(confirmed -> {
                     var unused =
                             coordinator.journal().submit(new ForgetTransactionCommand(header.id(), Scope.PARTICIPANTS));

@@ -2,6 +2,7 @@ package io.mq.core.broker.transaction;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.task.BackgroundTask;
@@ -68,7 +69,9 @@ final class TransactionRecovery {
         Key key = new Key(shard.number(), row.id());
         int steps = waited.getOrDefault(key, 0);
         waiting.put(key, steps + 1);
-        boolean isDue = steps >= (row.header().isCoordinator() ? DECISION_STEPS : PARTICIPANT_STEPS);
+        boolean isDue = row.header().isCoordinator()
+                ? steps >= DECISION_STEPS
+                : steps >= PARTICIPANT_STEPS || isSequenceUsed(row.header());
         if (isDue && shard.leadership().isLeading() && !running.contains(key)) {
             due.add(new Due(key, shard, row));
         }
@@ -102,6 +105,19 @@ final class TransactionRecovery {
                         .isEmpty())
                 .orElseGet(
                         () -> !row.isPrepared() && !row.header().participants().isEmpty());
+    }
+
+    /**
+     * Returns whether the coordinator has used up the attempt's sequence number, typically because the client has
+     * retried or aborted through another node. The outcome is then fixed, so waiting would only keep the messages held.
+     */
+    private boolean isSequenceUsed(TransactionHeader participant) {
+        return shards.all()
+                .get(participant.coordinator().orElseThrow())
+                .state()
+                .transactors()
+                .statusOf(participant.transactor(), participant.sequence())
+                .isPresent();
     }
 
     private CompletableFuture<Void> recover(Shard shard, TransactionRow row) {

@@ -119,6 +119,50 @@ class CommitProtocolTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void participantsStopWaitingForACutOffNodeOnceTheClientHasUsedAnother(boolean isRetried) throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            cluster.create("out", 3);
+            TransactionRequest request = toPartitions(1, 0, 1, 2);
+            var unused = cluster.startNode().transactions.transact(USER, request);
+            cluster.deliver(2);
+            cluster.loseAll();
+            TransactionOperations other = cluster.startNode().transactions;
+            other.step();
+            assertThat(cluster.deliver(Integer.MAX_VALUE))
+                    .as("commands while the node may only be slow")
+                    .isZero();
+
+            if (isRetried) {
+                cluster.await(other.transact(USER, request));
+            } else {
+                cluster.await(other.abort(USER, request.id().orElseThrow()));
+            }
+            other.step();
+            cluster.deliver(Integer.MAX_VALUE);
+
+            assertThat(cluster.shards)
+                    .flatMap(shard -> shard.data().state().transactions().all())
+                    .isEmpty();
+            assertThat(cluster.payloads("out")).hasSize(isRetried ? 3 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void transactionCommitsDespiteALeadershipTransferAtEachStep(int commands) throws IOException {
+        try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
+            cluster.create("out", 3);
+            var receipt = cluster.startNode().transactions.transact(USER, toPartitions(1, 0, 1, 2));
+            cluster.deliver(commands);
+            cluster.failNext(Reason.NOT_LEADER);
+
+            assertThat(cluster.await(receipt).stored()).hasSize(3);
+            assertThat(cluster.payloads("out")).hasSize(3);
+        }
+    }
+
     @Test
     void transactionsThatWaitForAStalledParticipantUseLimitedMemory() throws IOException {
         try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {

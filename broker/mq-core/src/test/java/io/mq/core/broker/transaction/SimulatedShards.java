@@ -28,6 +28,7 @@ import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.memory.MemoryAccount;
@@ -45,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -118,7 +120,7 @@ final class SimulatedShards implements AutoCloseable {
                     all,
                     planner,
                     null,
-                    new CommitProtocol(all, appender, CLOCK, Supplier::get),
+                    new CommitProtocol(all, appender, CLOCK, SimulatedShards::retryOnce),
                     new TransactionMemory(
                             all.all().stream().map(Shard::state).toList(),
                             new MemoryAccount(Share.TRANSACTIONS, WAITING_BYTES_MAX)),
@@ -149,6 +151,14 @@ final class SimulatedShards implements AutoCloseable {
     SimulatedShards(Random random) {
         this.random = random;
         IntStream.range(0, shards.size()).forEach(shard -> apply(shard, new RaiseLevelCommand(FeatureLevels.NEWEST)));
+    }
+
+    private static <R> CompletableFuture<R> retryOnce(
+            Supplier<CompletableFuture<R>> step, Predicate<Throwable> isRetriable) {
+        return step.get()
+                .exceptionallyCompose(failure -> isRetriable.test(Failures.cause(failure))
+                        ? step.get()
+                        : CompletableFuture.failedFuture(failure));
     }
 
     Node startNode() {
@@ -213,6 +223,10 @@ final class SimulatedShards implements AutoCloseable {
             network.remove(0).deliver();
         }
         return delivered;
+    }
+
+    void failNext(Reason reason) {
+        network.remove(0).fail(reason);
     }
 
     void loseAll() {
