@@ -1,6 +1,8 @@
 package io.mq.grpc.consume;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Kind;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.queue.lease.LeasedBatch;
@@ -25,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** Handles a Consume call in queue mode. Sends leased messages to the worker and concurrently reads its settlements. */
 public final class QueueStream extends WorkerCall<RawResponse> implements ConsumeCall.Mode {
@@ -33,6 +36,9 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
      * it is in progress or its response is still in the send buffer. An ack range counts once for each message.
      */
     private static final int PENDING_SETTLEMENTS_MAX = 4000;
+
+    /** How long a worker that must move to another node waits for its settlements. A healthy shard answers sooner. */
+    private static final long LAST_SETTLEMENTS_MILLIS_MAX = 1_000;
 
     private final ConsumeConfig config;
     private final String client;
@@ -69,6 +75,9 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private boolean isReading;
     private boolean isHalfClosed;
 
+    /** Whether the stream ignores further requests, and ends once it has answered the earlier ones. */
+    private boolean isEnding;
+
     public QueueStream(
             Session session,
             ServerCallStreamObserver<RawResponse> call,
@@ -85,7 +94,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     public void onNext(ConsumeRequest request) {
         isReading = false;
         try {
-            if (!hasEnded()) {
+            if (!hasEnded() && !isEnding) {
                 handle(request);
                 requestNext();
             }
@@ -267,9 +276,23 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     }
 
     private void completeIfSettled() {
-        if (isHalfClosed && settling == 0) {
+        if (isHalfClosed && !isEnding && settling == 0) {
             finish();
         }
+    }
+
+    /** Answers the running settlements first. The worker would repeat them, and a repeated ack gets LEASE_LOST. */
+    @Override
+    void sendAway(BrokerException reason) {
+        if (settling == 0 || reason.reason().kind() != Kind.UNAVAILABLE) {
+            fail(reason);
+            return;
+        }
+        isEnding = true;
+        var unused = earlierRequests
+                .copy()
+                .orTimeout(LAST_SETTLEMENTS_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((done, failure) -> fail(reason), loop);
     }
 
     @Override

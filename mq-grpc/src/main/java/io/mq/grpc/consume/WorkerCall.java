@@ -220,7 +220,12 @@ abstract class WorkerCall<A> implements Worker {
 
     @Override
     public final void end(BrokerException reason) {
-        loop.execute(() -> fail(reason));
+        loop.execute(() -> sendAway(reason));
+    }
+
+    /** Ends the call at the broker's request. */
+    void sendAway(BrokerException reason) {
+        fail(reason);
     }
 
     final void fail(Throwable reason) {

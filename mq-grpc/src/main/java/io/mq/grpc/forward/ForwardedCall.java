@@ -170,18 +170,22 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     /**
      * Ends the call gracefully with the given error. If the caller streams requests, the outgoing call is half-closed
-     * first, so that the leader can respond to the requests that it has received. Server-streaming calls and queue
-     * group streams end immediately. Unary calls are left to complete.
+     * first, so that the leader can respond to the requests that it has received. A queue group stream instead
+     * gets a grace period for its responses. Server-streaming calls end immediately. Unary calls are left to complete.
      */
     void endLater(StatusRuntimeException reason) {
         MethodType type = caller.getMethodDescriptor().getType();
-        if (type == MethodType.SERVER_STREAMING || (holdsLeases && !isHalfClosed)) {
+        if (type == MethodType.SERVER_STREAMING) {
             endNow(reason);
         } else if (type != MethodType.UNARY && !hasEnded && !isHalfClosed) {
             endReason = reason;
             isHalfClosed = true;
             requests.stop();
-            outgoing.call.halfClose();
+            if (holdsLeases) {
+                connection.afterGracePeriod(() -> endNow(reason));
+            } else {
+                outgoing.call.halfClose();
+            }
         }
     }
 

@@ -231,7 +231,11 @@ final class LeaderConnection {
                 StatusMapping.toException(BrokerException.notLeading("node '%s' is no longer the leader; retry the call"
                         .formatted(old.leader().nodeId())));
         callsTo(old).forEach(call -> call.endLater(reason));
-        var unused = loop.schedule(() -> endNow(old), GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+        afterGracePeriod(() -> endNow(old));
+    }
+
+    void afterGracePeriod(Runnable task) {
+        var unused = loop.schedule(task, GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private List<ForwardedCall> callsTo(Link to) {
@@ -278,7 +282,7 @@ final class LeaderConnection {
     void endAll(StatusRuntimeException reason) {
         refuse(reason);
         List.copyOf(reached).forEach(call -> call.endLater(reason));
-        var unused = loop.schedule(() -> endReads(reason), GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+        afterGracePeriod(() -> endReads(reason));
     }
 
     private void refuse(StatusRuntimeException reason) {

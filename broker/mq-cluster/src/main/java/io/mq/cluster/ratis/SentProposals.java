@@ -28,7 +28,7 @@ final class SentProposals {
     /** Like {@link #isSuspended}, for a cause that can overlap with a snapshot. */
     private volatile boolean isLagging;
 
-    private record Sent(ProposalMessage proposed, String leader) {}
+    private record Sent(ProposalMessage proposed, String leader, boolean isCommitted) {}
 
     ClientId self() {
         return self;
@@ -36,7 +36,7 @@ final class SentProposals {
 
     /** Registers a proposal. Returns true if it may be sent, or false if it has been rejected. */
     boolean put(long call, ProposalMessage proposed, String leader) {
-        sent.put(call, new Sent(proposed, leader));
+        sent.put(call, new Sent(proposed, leader, false));
         // Read the flags only once. Otherwise a concurrent change could let a rejected proposal be sent.
         boolean isRefused = isSuspended || isLagging;
         if (isRefused) {
@@ -88,7 +88,9 @@ final class SentProposals {
      * Handles the leader's response, or the lack of a response. A committed proposal stays pending until it is applied.
      */
     void end(long call, ProposalOutcome outcome, Throwable cause) {
-        if (outcome != ProposalOutcome.COMMITTED) {
+        if (outcome == ProposalOutcome.COMMITTED) {
+            sent.computeIfPresent(call, (same, each) -> new Sent(each.proposed(), each.leader(), true));
+        } else {
             Sent ended = sent.remove(call);
             if (ended != null) {
                 ended.proposed().end(outcome, cause);
@@ -98,11 +100,11 @@ final class SentProposals {
 
     /**
      * Handles a leader change. Proposals sent to an earlier leader fail with an unknown outcome, because the new leader
-     * may or may not commit them.
+     * may or may not commit them. Those that the earlier leader has reported as committed keep waiting.
      */
     void onLeaderChanged(String leader) {
         sent.forEach((call, each) -> {
-            if (!each.leader().equals(leader)) {
+            if (!each.isCommitted() && !each.leader().equals(leader)) {
                 end(call, ProposalOutcome.UNKNOWN, new IOException("the leader has changed"));
             }
         });
