@@ -234,6 +234,16 @@ class ConsumerTest {
     }
 
     @Test
+    void commitIsResentAfterALeaderChange() {
+        store(0, 0, 10);
+        Consumer consumer = client.consumer(config().manualCommit().build());
+        poll(consumer, 10);
+        groups.commitFailures.addAll(List.of("NOT_LEADER", "OUTCOME_UNKNOWN", "SHUTTING_DOWN"));
+        consumer.commitSync();
+        assertThat(groups.committed(0)).isEqualTo(10);
+    }
+
+    @Test
     void commitIsResentIfResponseIsLost() {
         store(0, 0, 10);
         Consumer consumer = client.consumer(config().manualCommit().build());

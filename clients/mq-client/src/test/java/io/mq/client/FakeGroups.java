@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,9 @@ final class FakeGroups {
 
     /** Whether the broker has stopped sending anything to its consumers. */
     volatile boolean silent;
+
+    /** The reasons with which the next commits fail. */
+    final Queue<String> commitFailures = new ConcurrentLinkedQueue<>();
 
     private final FakeBroker broker;
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -152,6 +157,10 @@ final class FakeGroups {
         FakeConsumeStream.Reading reading = stream.readings.get(partition);
         if (reading == null || reading.generation != commit.getGeneration()) {
             stream.refused(commit, "COMMIT_FENCED");
+            return;
+        }
+        if (!commitFailures.isEmpty()) {
+            stream.refused(commit, commitFailures.remove());
             return;
         }
         long now = committed.merge(partition, commit.getOffset(), Math::max);

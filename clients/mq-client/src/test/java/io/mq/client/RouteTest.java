@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the client routes calls to leaders. Three fake servers share the same stored data. The client is configured
@@ -141,12 +143,24 @@ class RouteTest {
         assertStored(30);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"NOT_LEADER", "SHUTTING_DOWN"})
+    void streamReopensBeforeTheAdvisedDelayInAFailover(String reason) {
+        firstLeaderService.setLeader("");
+        try (Producer producer = client.producer(TOPIC)) {
+            send(producer, 0, 1);
+            broker.breakStreams(FakeErrors.of(Status.UNAVAILABLE, reason, Map.of(), Duration.ofHours(1)));
+            send(producer, 1, 2);
+        }
+        assertStored(2);
+    }
+
     @Test
     void newLeaderEndsTheRetryDelayThatTheOldOneAdvised() {
         firstLeaderService.setLeader("");
         try (Producer producer = client.producer(TOPIC)) {
             send(producer, 0, 1);
-            broker.breakStreams(FakeErrors.of(Status.UNAVAILABLE, "NOT_LEADER", Map.of(), Duration.ofHours(1)));
+            broker.breakStreams(FakeErrors.of(Status.RESOURCE_EXHAUSTED, "DISK_FULL", Map.of(), Duration.ofHours(1)));
             firstLeaderService.setLeader(third.address());
             send(producer, 1, 2);
         }

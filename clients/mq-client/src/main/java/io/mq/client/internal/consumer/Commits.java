@@ -90,6 +90,10 @@ final class Commits {
                 .toList();
     }
 
+    boolean isUnsent(Pending commit) {
+        return commit.sentOn == null && pending.contains(commit);
+    }
+
     boolean remove(Pending commit) {
         return pending.remove(commit);
     }

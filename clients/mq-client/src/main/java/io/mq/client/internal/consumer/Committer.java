@@ -10,16 +10,20 @@ import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.support.Errors;
 import io.mq.proto.Committed;
 import io.mq.proto.ConsumeCommit;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends a consumer's offset commits. If a stream is lost before the response arrives, the commit is resent on the next
- * stream.
+ * stream. A commit that fails because of a leader change is resent too.
  *
  * <p>Confined to the event loop.
  */
 public final class Committer {
+
+    /** About as long as a leadership transfer takes. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** Finds the stream on which a partition's commits are sent. */
     interface Streams {
@@ -130,11 +134,25 @@ public final class Committer {
             return;
         }
         if (response.hasFailed()) {
-            fail(commit, Errors.of(response.getFailed()));
+            retryOrFail(commit, Errors.of(response.getFailed()));
         } else {
             succeed(commit, response.getCommittedOffset());
         }
         onCommitCompleted.run();
+    }
+
+    private void retryOrFail(Pending commit, MqException why) {
+        if (!Errors.isFailover(why) && !why.isOutcomeUnknown()) {
+            fail(commit, why);
+            return;
+        }
+        commit.sentOn = null;
+        commits.add(commit);
+        ClientLoop.Timer unused = connection.loop().after(RETRY_DELAY, () -> {
+            if (commits.isUnsent(commit)) {
+                send(commit);
+            }
+        });
     }
 
     /** Resends the pending commits after the partition was assigned again under a new generation. */

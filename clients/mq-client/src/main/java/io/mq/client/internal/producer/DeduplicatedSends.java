@@ -181,7 +181,7 @@ final class DeduplicatedSends {
                 DeduplicationId.warnOfOmission(why);
                 returnToStream();
             } else if (why.isRetryable() || why.isOutcomeUnknown()) {
-                connection.loop().after(why.retryAfter().orElseGet(backoff::next), this::attempt);
+                connection.loop().after(backoff.after(why), this::attempt);
             } else {
                 reports.failed(sender.withIds.remove(), batch.uncertain ? why.withUnknownOutcome() : why);
                 sendNext(sender);

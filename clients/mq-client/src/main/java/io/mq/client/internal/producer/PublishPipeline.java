@@ -291,7 +291,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 return;
             }
             if (why.isRetryable()) {
-                pause(sender, why.retryAfter().orElseGet(retry::next));
+                pause(sender, retry.after(why));
             }
         }
         readyQueue.enqueue(sender);

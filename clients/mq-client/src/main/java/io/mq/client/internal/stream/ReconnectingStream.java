@@ -75,6 +75,11 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         default boolean prefersDirectConnection() {
             return true;
         }
+
+        /** Called when the open call is no longer on the route to the leader. Decides when to restart it. */
+        default void routeChanged(Runnable restart) {
+            restart.run();
+        }
     }
 
     private final Connection connection;
@@ -187,7 +192,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
             LOG.log(Level.WARNING, "A stream to the server keeps failing and will be retried: {0}", why.getMessage());
         }
         forget();
-        callAfter(why.retryAfter().orElseGet(reconnect::next));
+        callAfter(reconnect.after(why));
     }
 
     /** Cancels the current call and schedules a new one. Does nothing if there is no current call. */
@@ -234,8 +239,13 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         if (call == null) {
             timer.cancel();
             callAfter(Duration.ZERO);
+            return;
+        }
+        Runnable restart = () -> restart("switching to a better route to the leader");
+        if (open && channel != unresponsive) {
+            owner.routeChanged(restart);
         } else {
-            restart("switching to a better route to the leader");
+            restart.run();
         }
     }
 

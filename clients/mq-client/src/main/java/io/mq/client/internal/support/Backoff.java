@@ -1,6 +1,9 @@
 package io.mq.client.internal.support;
 
+import io.mq.client.MqException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,6 +30,15 @@ public final class Backoff {
         long nanos = nextNanos;
         nextNanos = Math.min(maxNanos, 2 * nanos);
         return Duration.ofNanos(nanos / 2 + random.nextLong(nanos / 2 + 1));
+    }
+
+    /**
+     * Returns the delay that the server has advised, if any. In a failover, that is only an upper bound, because the
+     * next attempt usually reaches another node.
+     */
+    public Duration after(MqException why) {
+        Duration delay = why.retryAfter().orElseGet(this::next);
+        return why.retryAfter().isPresent() && Errors.isFailover(why) ? Collections.min(List.of(delay, next())) : delay;
     }
 
     /** Resets the delay after a successful attempt. */

@@ -165,8 +165,7 @@ final class TransactionCalls {
         /** Waits for the next attempt. Returns false if the time is up. */
         boolean tryPause(MqException failure) {
             long left = untilNanos - System.nanoTime();
-            Waiting.pause(
-                    Math.min(left, failure.retryAfter().orElseGet(backoff::next).toNanos()));
+            Waiting.pause(Math.min(left, backoff.after(failure).toNanos()));
             return left > 0;
         }
     }

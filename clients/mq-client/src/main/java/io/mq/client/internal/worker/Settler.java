@@ -232,12 +232,10 @@ final class Settler {
             free(frame.queue);
             return;
         }
-        ClientLoop.Timer unused = connection
-                .loop()
-                .after(transientFailure.retryAfter().orElseGet(frame.queue.retry::next), () -> {
-                    free(frame.queue);
-                    onRetry.run();
-                });
+        ClientLoop.Timer unused = connection.loop().after(frame.queue.retry.after(transientFailure), () -> {
+            free(frame.queue);
+            onRetry.run();
+        });
     }
 
     private static List<SettleResult> resultOfEachLease(Frame frame, SettleResponse response) {

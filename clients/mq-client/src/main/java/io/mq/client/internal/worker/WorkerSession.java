@@ -49,6 +49,9 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     /** The server's limit. A worker that holds more leaves its lost leases to expire. */
     private static final int HELD_TOKENS_MAX = 1000;
 
+    /** After a route change, a server that sends nothing for this long is idle or frozen. */
+    private static final Duration FORMER_ROUTE_WAIT = Duration.ofMillis(500);
+
     final Connection connection;
     final ReconnectingStream<ConsumeCall> stream;
     final HeldLeases leases;
@@ -63,6 +66,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private ClientLoop.Timer renewals = () -> {};
     private ClientLoop.Timer inheritedRenewal = () -> {};
+    private long responses;
 
     /** Whether the session ends as soon as its leases are settled. */
     boolean closing;
@@ -142,12 +146,28 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         return false;
     }
 
+    /**
+     * Stays with a server that still responds, because cancelling the call would lose the results of its settlements.
+     * That server ends the call in good order if it no longer coordinates the group.
+     */
+    @Override
+    public void routeChanged(Runnable restart) {
+        ConsumeCall call = stream.currentCall();
+        long responsesBefore = responses;
+        ClientLoop.Timer unused = connection.loop().after(FORMER_ROUTE_WAIT, () -> {
+            if (call == stream.currentCall() && responses == responsesBefore) {
+                restart.run();
+            }
+        });
+    }
+
     @Override
     public void received(ConsumeCall from, Event event) {
         if (from != stream.currentCall()) {
             return;
         }
         heartbeatMonitor.onMessageReceived();
+        responses++;
         ConsumeResponse response = event.response();
         if (response.hasLeased()) {
             leased(response.getLeased());
