@@ -20,6 +20,10 @@ final class ClusterMetricSnapshots {
         List<Shard> shards = cluster.shards();
         all.add(StatusCollector.gauge(
                 "mq_cluster_nodes", "Reachable nodes, including this node.", cluster.presentNodes()));
+        all.add(StatusCollector.gauge(
+                "mq_cluster_rolled_back",
+                "1 while this node rejoins after a rollback of its data directory.",
+                cluster.isRolledBack() ? 1 : 0));
         cluster.certificateEnd()
                 .ifPresent(end -> all.add(StatusCollector.gauge(
                         "mq_cluster_certificate_expiry_timestamp_seconds",

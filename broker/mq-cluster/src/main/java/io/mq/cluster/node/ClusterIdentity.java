@@ -19,13 +19,19 @@ import java.util.UUID;
  * A node's identity in its cluster. It is stored in the data directory, so a node that loses its data also loses its
  * identity.
  *
- * @param peerId the Raft peer id of the node's replicas, generated anew for each data directory
+ * @param peerId the Raft peer id of the node's replicas, generated anew for each data directory and after a rollback
  * @param standing the node's membership state
  * @param shards the number of shards in the cluster
+ * @param isRejoining whether the node is joining in place of its own rolled-back replicas
  */
-public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standing standing, int shards) {
+public record ClusterIdentity(
+        UUID cluster, String nodeId, String peerId, Standing standing, int shards, boolean isRejoining) {
 
-    /** A node's membership state. A node never returns to an earlier state. */
+    ClusterIdentity(UUID cluster, String nodeId, String peerId, Standing standing, int shards) {
+        this(cluster, nodeId, peerId, standing, shards, false);
+    }
+
+    /** A node's membership state. A peer id never returns to an earlier state. */
     public enum Standing {
         /** The node is creating the cluster, and may already have created some Raft groups. */
         FORMING,
@@ -92,7 +98,8 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
                     require(properties, "node-id"),
                     require(properties, "peer-id"),
                     Standing.valueOf(require(properties, "standing").toUpperCase(Locale.ROOT)),
-                    Integer.parseInt(properties.getProperty("shards", "1"))));
+                    Integer.parseInt(properties.getProperty("shards", "1")),
+                    Boolean.parseBoolean(properties.getProperty("rejoining"))));
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     StartupFailure.CORRUPT_DATA,
@@ -116,9 +123,13 @@ public record ClusterIdentity(UUID cluster, String nodeId, String peerId, Standi
         return new ClusterIdentity(cluster, nodeId, peerId, reached, shards);
     }
 
+    ClusterIdentity afterRollback() {
+        return new ClusterIdentity(cluster, nodeId, newPeerId(nodeId), Standing.JOINING, shards, true);
+    }
+
     void save(DataDirectory directory) throws IOException {
-        String content = "cluster=%s%nnode-id=%s%npeer-id=%s%nstanding=%s%nshards=%s%n"
-                .formatted(cluster, nodeId, peerId, standing.name().toLowerCase(Locale.ROOT), shards);
+        String content = "cluster=%s%nnode-id=%s%npeer-id=%s%nstanding=%s%nshards=%s%nrejoining=%s%n"
+                .formatted(cluster, nodeId, peerId, standing.name().toLowerCase(Locale.ROOT), shards, isRejoining);
         directory.disk().replace(directory.root().resolve(FILE), content.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -5,6 +5,7 @@ import io.mq.cluster.node.ReplicaMaintenance.Availability;
 import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.file.FsyncLatency;
@@ -54,6 +55,8 @@ final class ClusterMaintenance {
     private final LeaderCoordinator coordinator;
     private final VoterCoordinator voters;
     private final RemovalDetector removal;
+    private final MarkExchange marks;
+    private final RollbackRecovery rollback;
     private final PeerStates peerStates;
     private final ElectionDiagnosis diagnosis;
 
@@ -85,6 +88,7 @@ final class ClusterMaintenance {
             ClusterConfig config,
             DataDirectory directory,
             RatisNode ratis,
+            RollbackDetector rollbacks,
             List<ShardComponents> shardComponents,
             Peers peers,
             NodeInfo self,
@@ -106,6 +110,8 @@ final class ClusterMaintenance {
         this.peerStates = new PeerStates(peers, nanoClock);
         this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), nanoClock);
         this.removal = new RemovalDetector(peers, ratis.electionTimeout(), nanoClock);
+        this.marks = new MarkExchange(rollbacks, peers, nanoClock);
+        this.rollback = new RollbackRecovery(rollbacks, removal, ratis, shards, this::changePeerId);
     }
 
     /** @param canServe whether this node has finished starting, and its storage is healthy enough for it to lead */
@@ -123,6 +129,7 @@ final class ClusterMaintenance {
             bootstrap(present);
         }
         if (identity.isPresent() && identity.get().standing() != Standing.REMOVED) {
+            rollback.step(identity.get());
             participate(present, disk);
         }
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
@@ -190,8 +197,17 @@ final class ClusterMaintenance {
         identity = Optional.of(next);
     }
 
+    private void changePeerId(ClusterIdentity next) throws IOException {
+        saveIdentity(next);
+        hasBeenReady = false;
+        announce(self.withIdentity(next.cluster(), next.peerId()).withFitness(false));
+    }
+
     private void participate(List<NodeInfo> present, FsyncLatency disk) throws IOException {
         ClusterIdentity current = identity.orElseThrow();
+        if (rollback.isActive()) {
+            return;
+        }
         if (!ratis.isStarted()) {
             ratis.start(current.cluster());
         }
@@ -224,7 +240,7 @@ final class ClusterMaintenance {
         List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         Map<String, ShardStatus> open = new TreeMap<>();
         for (ReplicaMaintenance shard : shards) {
-            shard.step(self, members, others, disk, current.standing())
+            shard.step(self, members, others, disk, RollbackRecovery.mayJoin(current, shard.shard(), others))
                     .ifPresent(status -> open.put(shard.shard(), status));
         }
         boolean isLagging = shards.stream().anyMatch(ReplicaMaintenance::isLagging);
@@ -240,7 +256,8 @@ final class ClusterMaintenance {
                 .flatMap(shard -> PeerStates.findFullVoter(others, members, shard).stream())
                 .findFirst();
         boolean isMember = current.standing() == Standing.MEMBER;
-        removal.step(self, members, shardsWithoutLeader(open, isMember));
+        marks.step(self, members, open);
+        removal.step(current, members, shardsWithoutLeader(open, isMember || current.isRejoining()));
         if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
             saveIdentity(current.with(Standing.MEMBER));
         }
@@ -342,7 +359,17 @@ final class ClusterMaintenance {
         }
     }
 
+    /** Call this after the last step. */
+    void close() {
+        marks.close();
+    }
+
     // --- called from any thread ---
+
+    private boolean isRolledBack() {
+        return rollback.isActive()
+                || identity.filter(ClusterIdentity::isRejoining).isPresent();
+    }
 
     NodeInfo self() {
         return self;
@@ -370,6 +397,7 @@ final class ClusterMaintenance {
         List<Availability> all =
                 shards.stream().map(ReplicaMaintenance::availability).toList();
         return problem.isEmpty()
+                && !isRolledBack()
                 && snapshotProblem.isEmpty()
                 && all.contains(Availability.SERVING)
                 && !all.contains(Availability.REPLICA_DOWN);
@@ -381,7 +409,8 @@ final class ClusterMaintenance {
             return List.of(problem);
         }
         return Stream.concat(
-                        Stream.of(problem, snapshotProblem), shards.stream().map(ReplicaMaintenance::problem))
+                        Stream.of(isRolledBack() ? RollbackRecovery.PROBLEM : "", problem, snapshotProblem),
+                        shards.stream().map(ReplicaMaintenance::problem))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .toList();
@@ -402,6 +431,7 @@ final class ClusterMaintenance {
     ClusterStatistics statistics() {
         return new ClusterStatistics(
                 presentNodes,
+                isRolledBack(),
                 shards.stream().map(ReplicaMaintenance::statistics).toList(),
                 config.certificates().map(LiveCertificates::expiresAt));
     }

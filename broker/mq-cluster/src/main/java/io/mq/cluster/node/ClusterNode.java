@@ -13,6 +13,7 @@ import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.NodeMembership;
@@ -42,6 +43,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -98,6 +100,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private Set<Long> masterKeys = Set.of();
     private ClusterClock clock;
     private ClockMonitor clocks;
+    private RollbackDetector rollbacks;
     private DataDirectory directory;
     private Optional<ClusterIdentity> identity;
     private NodeInfo initialInfo;
@@ -167,6 +170,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
         String givenId = config.nodeId().isEmpty() ? opened.nodeId() : config.nodeId();
         String nodeId = identity.map(ClusterIdentity::nodeId).orElse(givenId);
         String peerId = identity.map(ClusterIdentity::peerId).orElseGet(() -> ClusterIdentity.newPeerId(nodeId));
+        rollbacks = RollbackDetector.open(
+                opened.disk(), opened.raft(), peerId, new SecureRandom().nextLong(), InstantSource.system());
         OptionalInt count = identity.isPresent()
                 ? OptionalInt.of(identity.get().shards())
                 : ShardCount.findLocally(opened, config.shards());
@@ -232,6 +237,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                         config.electionTimeout(),
                         config.certificates()),
                 opened.disk());
+        ratis.setRollbackCheck(rollbacks);
     }
 
     // --- called once the shards are open ---
@@ -263,7 +269,16 @@ public final class ClusterNode implements NodeMembership, Closeable {
             throw e;
         }
         maintenance = new ClusterMaintenance(
-                config, directory, ratis, shardComponents, connected, initialInfo, identity, task, System::nanoTime);
+                config,
+                directory,
+                ratis,
+                rollbacks,
+                shardComponents,
+                connected,
+                initialInfo,
+                identity,
+                task,
+                System::nanoTime);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -427,6 +442,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
             if (requestHandler == null) {
                 throw new IOException("the node is starting");
             }
+            if (decoded instanceof NodeRequest.ExchangeMark exchange) {
+                return rollbacks.exchange(exchange.peerId(), exchange.mark(), exchange.sender());
+            }
             return requestHandler.answer(decoded);
         }
 
@@ -495,7 +513,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
         @Override
         public void removed(String peerId) {
-            if (peerId.equals(initialInfo.peerId())) {
+            if (maintenance != null && peerId.equals(maintenance.self().peerId())) {
                 runOnMaintenanceThread(this::leave);
             }
         }
@@ -570,8 +588,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     @Override
     public Optional<SegmentCopy.Replicas> replicaSegments() {
-        return Optional.of(
-                new ReplicaSegments(peers, shardComponents, initialInfo.peerId(), config.snapshotBytesPerSecond()));
+        return Optional.of(new ReplicaSegments(peers, shardComponents, nodeId(), config.snapshotBytesPerSecond()));
     }
 
     @Override
@@ -604,7 +621,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public ClusterStatistics statistics() {
         ClusterMaintenance current = maintenance;
-        return current == null ? new ClusterStatistics(0, List.of(), Optional.empty()) : current.statistics();
+        return current == null ? new ClusterStatistics(0, false, List.of(), Optional.empty()) : current.statistics();
     }
 
     @Override
@@ -653,6 +670,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
             peers.close();
         }
         ClusterThreads.stop(snapshots, STOP_SECONDS);
+        if (maintenance != null) {
+            maintenance.close();
+        }
         shardComponents.forEach(components -> components.snapshotServer().close());
         if (proposals != null) {
             proposals.close();

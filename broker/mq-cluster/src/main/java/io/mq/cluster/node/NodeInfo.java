@@ -64,9 +64,13 @@ public record NodeInfo(
     }
 
     public NodeInfo withCluster(UUID joined) {
+        return withIdentity(joined, peerId);
+    }
+
+    NodeInfo withIdentity(UUID joined, String newPeerId) {
         return new NodeInfo(
                 addresses,
-                peerId,
+                newPeerId,
                 Optional.of(joined),
                 clusterAddress,
                 raftAddress,

@@ -256,6 +256,21 @@ sealed interface NodeRequest {
         }
     }
 
+    /**
+     * Shows a replica the progress mark that the sender remembers of it. The response is its current mark, or empty.
+     * Versions up to 0.5.0 respond with an error.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    record ExchangeMark(String peerId, String sender, byte[] mark) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(27);
+            out.writeUTF(peerId);
+            out.writeUTF(sender);
+            out.write(mark);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -294,6 +309,7 @@ sealed interface NodeRequest {
                         in.readInt());
             case 20 -> new AskTime();
             case 21 -> new PruneGroups(PruneRequest.decode(in.readAllBytes()));
+            case 27 -> new ExchangeMark(in.readUTF(), in.readUTF(), in.readAllBytes());
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.ratis.ElectionTimeout;
+import io.mq.cluster.ratis.ShardStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +29,9 @@ final class RemovalDetector {
     /** Whether another node has confirmed the removal. Volatile, because responses arrive on other threads. */
     private volatile boolean isRemoved;
 
+    /** A peer id of this node that a leader has replaced with another one, or an empty string. */
+    private volatile String replacedPeerId = "";
+
     RemovalDetector(Peers peers, ElectionTimeout election, LongSupplier nanoClock) {
         this.peers = peers;
         this.timeout = election.extend(TIMEOUT);
@@ -39,7 +44,7 @@ final class RemovalDetector {
      *
      * @param leaderlessShards the joined shards whose leader this node does not know
      */
-    void step(NodeInfo self, List<NodeInfo> members, Set<String> leaderlessShards) {
+    void step(ClusterIdentity self, List<NodeInfo> members, Set<String> leaderlessShards) {
         long now = nanoClock.getAsLong();
         if (leaderlessShards.isEmpty() || now - lastPollNanos < INTERVAL.toNanos()) {
             return;
@@ -50,29 +55,43 @@ final class RemovalDetector {
             if (!member.nodeId().equals(self.nodeId())) {
                 var unused = peers.ask(member.nodeId(), request, timeout)
                         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenAccept(answer -> {
-                            if (confirmsRemoval(answer, self.peerId(), leaderlessShards)) {
-                                isRemoved = true;
-                            }
-                        });
+                        .thenAccept(answer ->
+                                settledLeaders(answer, leaderlessShards).forEach(shard -> check(self, shard)));
             }
         }
     }
 
+    private void check(ClusterIdentity self, ShardStatus atLeader) {
+        if (!hasReplicaOn(self.nodeId(), atLeader)) {
+            isRemoved = true;
+        } else if (self.standing() == Standing.MEMBER && !atLeader.replicas().contains(self.peerId())) {
+            replacedPeerId = self.peerId();
+        }
+    }
+
     /**
-     * Returns whether another node's response proves that this node was removed. The responding node must lead the
-     * shard, and its Raft configuration must be committed, because an uncommitted removal may still be undone.
+     * Returns the shards in another node's response that can prove a removal. The responding node must lead the shard,
+     * and its Raft configuration must be committed, because an uncommitted removal may still be undone.
      */
-    private static boolean confirmsRemoval(byte[] answer, String peerId, Set<String> leaderlessShards) {
+    private static List<ShardStatus> settledLeaders(byte[] answer, Set<String> leaderlessShards) {
         try {
             NodeState state = NodeState.decode(answer);
             return leaderlessShards.stream()
                     .flatMap(name -> state.shard(name).stream())
                     .filter(shard -> shard.isLeading() && shard.isConfigurationCommitted())
-                    .anyMatch(shard -> !shard.replicas().contains(peerId));
+                    .toList();
         } catch (IOException e) {
-            return false;
+            return List.of();
         }
+    }
+
+    static boolean hasReplicaOn(String nodeId, ShardStatus shard) {
+        return shard.replicas().stream().map(ClusterIdentity::nodeOf).anyMatch(nodeId::equals);
+    }
+
+    /** Returns whether the node is still a member, but has since joined with other data than that of this peer id. */
+    boolean isReplaced(String peerId) {
+        return replacedPeerId.equals(peerId);
     }
 
     boolean isRemoved() {

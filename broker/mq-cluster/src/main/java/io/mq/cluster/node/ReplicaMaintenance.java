@@ -158,10 +158,11 @@ final class ReplicaMaintenance {
      *
      * @param members the reachable nodes of this cluster
      * @param others the states of the other members
+     * @param mayJoin whether to ask the leader to add this replica, if it is not in the Raft group
      * @return the shard's status as this node knows it, or empty if the Raft log is closed
      */
     Optional<ShardStatus> step(
-            NodeInfo self, List<NodeInfo> members, List<Sample> others, FsyncLatency disk, Standing standing)
+            NodeInfo self, List<NodeInfo> members, List<Sample> others, FsyncLatency disk, boolean mayJoin)
             throws IOException {
         if (fullDisk.step()) {
             isUpToDate = false;
@@ -177,7 +178,7 @@ final class ReplicaMaintenance {
         }
         isLogClosed = false;
         ShardStatus status = components.replica().status();
-        if (standing != Standing.MEMBER && !status.replicas().contains(self.peerId())) {
+        if (mayJoin && !status.replicas().contains(self.peerId())) {
             askToJoin(self, members);
         }
         if (status.leader().isPresent()) {

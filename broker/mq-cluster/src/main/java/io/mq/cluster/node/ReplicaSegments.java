@@ -29,13 +29,13 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
 
     private final Peers peers;
     private final List<ShardComponents> shards;
-    private final String ownPeerId;
+    private final String ownNodeId;
     private final long bytesPerSecond;
 
-    ReplicaSegments(Peers peers, List<ShardComponents> shards, String ownPeerId, long bytesPerSecond) {
+    ReplicaSegments(Peers peers, List<ShardComponents> shards, String ownNodeId, long bytesPerSecond) {
         this.peers = peers;
         this.shards = shards;
-        this.ownPeerId = ownPeerId;
+        this.ownNodeId = ownNodeId;
         this.bytesPerSecond = bytesPerSecond;
     }
 
@@ -105,7 +105,9 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
         if (members.isEmpty()) {
             throw new IOException("this node does not know the shard's replicas yet");
         }
-        return members.stream().filter(peerId -> !peerId.equals(ownPeerId)).toList();
+        return members.stream()
+                .filter(peerId -> !ClusterIdentity.nodeOf(peerId).equals(ownNodeId))
+                .toList();
     }
 
     private static String placeOf(String peerId) {

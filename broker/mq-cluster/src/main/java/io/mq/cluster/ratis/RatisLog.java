@@ -111,6 +111,15 @@ final class RatisLog implements RaftLog {
         return isReopening;
     }
 
+    /** Prepares this log for a new Ratis server. It rejects requests until {@link #reopened}. */
+    void renew() throws IOException {
+        if (isClosing) {
+            throw new IOException("the Raft log of shard %s was closed for good; restart this node".formatted(shard));
+        }
+        isReopening = false;
+        stateMachine = stateMachine.next();
+    }
+
     /** Records that Ratis has reopened this log. */
     void reopened() {
         isReopening = false;

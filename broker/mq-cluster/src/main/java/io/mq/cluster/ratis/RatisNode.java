@@ -3,6 +3,8 @@ package io.mq.cluster.ratis;
 import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
 import io.mq.cluster.ratisfixes.PeerAddresses;
 import io.mq.cluster.ratisfixes.RatisGlobals;
+import io.mq.cluster.ratisfixes.RollbackCheck;
+import io.mq.cluster.ratisfixes.RollbackGuard;
 import io.mq.core.command.LogPosition;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.Deadlines;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -66,6 +69,9 @@ public final class RatisNode implements Closeable {
     /** The Raft logs by shard name. */
     private final Map<String, RatisLog> logs = new ConcurrentHashMap<>();
 
+    private volatile String ownPeerId;
+    private volatile Optional<RollbackCheck> rollbackCheck = Optional.empty();
+
     /** Null until {@link #start} has succeeded. */
     private volatile Running running;
 
@@ -86,6 +92,7 @@ public final class RatisNode implements Closeable {
         this.metadataDisk = metadataDisk;
         this.disk = disk;
         this.config = config;
+        this.ownPeerId = config.peerId();
         this.beforeFsync = beforeFsync;
     }
 
@@ -136,11 +143,13 @@ public final class RatisNode implements Closeable {
         RatisGlobals.initialize();
         requireFreePort();
         int stored = new LogFiles(disk).prepare(config.logs());
+        Parameters parameters = RatisProperties.tlsParameters(config);
+        rollbackCheck.ifPresent(check -> RollbackGuard.install(parameters, check));
         RaftServer started = RaftServer.newBuilder()
                 .setServerId(self().getId())
                 .setStateMachineRegistry(group -> stateMachineOf(cluster, group))
                 .setProperties(RatisProperties.of(config, stored))
-                .setParameters(RatisProperties.tlsParameters(config))
+                .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         try {
@@ -151,6 +160,10 @@ public final class RatisNode implements Closeable {
                 started.getDivision(found);
             }
         } catch (IOException | RuntimeException e) {
+            if (isStarted()) {
+                // The caller will try to resume again, so the replicas must not fail.
+                logs.values().forEach(log -> log.stateMachine().closing());
+            }
             close(started);
             if (Failures.cause(e) instanceof DamagedLogException damaged) {
                 throw damaged;
@@ -158,6 +171,27 @@ public final class RatisNode implements Closeable {
             throw e;
         }
         running = new Running(started, cluster, new ConcurrentHashMap<>());
+    }
+
+    /** Makes votes and appends depend on the check. Call this before {@link #start}. */
+    public void setRollbackCheck(RollbackCheck check) {
+        rollbackCheck = Optional.of(check);
+    }
+
+    /** Stops the Ratis server until {@link #resumeAs}, and fails the proposals that wait for it. May be repeated. */
+    public void suspend() throws IOException {
+        logs.values().forEach(log -> log.sent().suspend("this node is rejoining its cluster"));
+        close();
+    }
+
+    /** Opens the same Raft logs under another peer id. Entries that were already applied are not applied again. */
+    public void resumeAs(String peerId) throws IOException {
+        ownPeerId = peerId;
+        for (RatisLog log : logs.values()) {
+            log.renew();
+        }
+        start(running().cluster);
+        logs.values().forEach(RatisLog::reopened);
     }
 
     /**
@@ -189,7 +223,7 @@ public final class RatisNode implements Closeable {
 
     /** Returns this node's Raft peer id and address. */
     RaftPeer self() {
-        return peer(config.peerId(), config.address());
+        return peer(ownPeerId, config.address());
     }
 
     /**

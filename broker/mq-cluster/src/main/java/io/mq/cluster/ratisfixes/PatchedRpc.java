@@ -1,5 +1,6 @@
 package io.mq.cluster.ratisfixes;
 
+import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -28,8 +29,11 @@ public final class PatchedRpc implements RpcType {
 
     private static final class Factory extends GrpcFactory {
 
+        private final Optional<RollbackGuard> rollbacks;
+
         Factory(Parameters parameters) {
             super(parameters);
+            this.rollbacks = RollbackGuard.find(parameters);
         }
 
         @Override
@@ -39,7 +43,10 @@ public final class PatchedRpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return super.newRaftServerRpc(GuardedServer.of(server));
+            RaftServer guarded = GuardedServer.of(server);
+            return rollbacks
+                    .map(guard -> guard.outgoing(super.newRaftServerRpc(guard.incoming(guarded))))
+                    .orElseGet(() -> super.newRaftServerRpc(guarded));
         }
 
         @Override

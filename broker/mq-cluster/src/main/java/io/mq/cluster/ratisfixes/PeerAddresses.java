@@ -6,7 +6,6 @@ import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.PeerProxyMap;
@@ -30,7 +29,7 @@ public final class PeerAddresses {
     /** Wraps the server's private connection factory, for which Ratis has no setting. Call this before the start. */
     @SuppressWarnings("unchecked") // The type of the connections is not public.
     public void install(RaftServer server) {
-        PeerProxyMap<?> connections = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
+        PeerProxyMap<?> connections = RollbackGuard.transportOf(server).getProxies();
         try {
             Field factory = PeerProxyMap.class.getDeclaredField("createProxy");
             factory.setAccessible(true);

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -80,6 +81,11 @@ final class RetryingAppender extends GrpcLogAppender {
     RetryingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
         this.chunks = new ChunkedEntrySender(follower);
+    }
+
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return RollbackGuard.transportOf(getServer().getRaftServer());
     }
 
     @Override
