@@ -222,15 +222,16 @@ public class BrokerBean {
 
     @PreDestroy
     void stop() {
-        BrokerServices.closeAll(services, node, singleSignOn.orElse(null));
+        BrokerServices.closeAll(services, singleSignOn.orElse(null));
+        if (node != null) {
+            // Ratis' threads must end before the class loader closes, which it also does under the launcher.
+            BrokerServices.closeAll(RatisGlobals::retainThreads, node, RatisGlobals::stopThreads);
+        }
         if (StartupReport.hasLauncher()) {
             // The process is about to exit.
             return;
         }
         BrokerServices.closeAll(DerbyCheckpointStore::stopEngine);
-        if (node != null) {
-            BrokerServices.closeAll(RatisGlobals::stopThreads);
-        }
         ThreadLocals.removeValuesOf(Broker.class.getClassLoader());
     }
 }

@@ -36,10 +36,13 @@ final class RoutineMessages {
             rule(RATIS, "Failed readStateMachineData", "the Raft log has purged entry"),
             // RaftSnapshotFetcher has logged the cause, and reports repeated failures as a health problem.
             rule(RATIS, "Failed to notify StateMachine to InstallSnapshot"),
+            rule(RATIS, "installSnapshot failed", "inProgressInstallSnapshotRequest: -1 "),
             // The previous leader's last requests arrive after an election.
             rule(RATIS, "Failed to recognize", "< currentTerm"),
             // The caller gets the same text as an error.
             rule(RATIS, "refused to transfer leadership"),
+            // The target of a leader transfer has stopped. The caller learns that the transfer has failed.
+            rule(RATIS, "Failed to startLeaderElection", "UNAVAILABLE"),
             // A connection's receiver closes it a second time, or both nodes close it at once.
             rule(TRANSPORT, "failed sending graceful close"),
             // A peer has stopped, or two nodes connected to each other at once and dropped one connection.

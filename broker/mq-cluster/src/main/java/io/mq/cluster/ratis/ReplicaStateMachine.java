@@ -4,6 +4,7 @@ import io.mq.cluster.ratisfixes.AppendSequencer;
 import io.mq.cluster.ratisfixes.LargeContents;
 import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.cluster.ratisfixes.ReplicationHooks;
+import io.mq.cluster.ratisfixes.SnapshotRequests;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
@@ -78,6 +79,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     private final CheckpointPosition checkpoint;
     private final RaftSnapshotInstallation installation = new RaftSnapshotInstallation();
     private final AppendSequencer appends = new AppendSequencer(this::onAppendFailure);
+    private final SnapshotRequests snapshotRequests = new SnapshotRequests();
 
     /** Whether Ratis has opened the log. */
     private volatile boolean isOpened;
@@ -268,7 +270,12 @@ final class ReplicaStateMachine extends BaseStateMachine
         }
     }
 
-    /** Records that Ratis has reopened the log with this state machine, which was created by {@link #next}. */
+    /** Rejects requests until {@link #opened}. Ratis would pass them to a new log before its storage exists. */
+    void creating() {
+        isOpened = false;
+    }
+
+    /** Records that Ratis has created or reopened the log with this state machine. */
     void opened() {
         if (!isOutOfSpace) {
             context.sent.resume();
@@ -284,6 +291,11 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public AppendSequencer appends() {
         return appends;
+    }
+
+    @Override
+    public SnapshotRequests snapshotRequests() {
+        return snapshotRequests;
     }
 
     private void onAppendFailure(Throwable why) {

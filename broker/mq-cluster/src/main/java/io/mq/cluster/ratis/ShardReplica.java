@@ -178,6 +178,7 @@ public final class ShardReplica {
         log.reopening();
         try {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
+                log.stateMachine().snapshotRequests().awaitIdle();
                 if (hasDivision()) {
                     require(server.groupManagement(GroupManagementRequest.newRemove(
                             node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
@@ -219,6 +220,8 @@ public final class ShardReplica {
         Disk disk = new NioDisk();
         Path directory = node.directory(shard);
         boolean isNew = !disk.exists(directory);
+        ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
+        stateMachine.creating();
         try {
             require(server.groupManagement(
                     GroupManagementRequest.newAdd(node.client(), server.getId(), node.nextCall(), group, true)));
@@ -228,6 +231,8 @@ public final class ShardReplica {
                 disk.deleteTree(directory);
             }
             throw e;
+        } finally {
+            stateMachine.opened();
         }
     }
 

@@ -11,9 +11,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -37,6 +39,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
  *     another term.
  *   <li>A request without entries does not advance the commit index while an append is unfinished.
  *   <li>Votes and elections wait until the log contains all accepted entries.
+ *   <li>A snapshot's configuration is adopted only while no configuration entry can be applied.
  *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those entries in memory.
  * </ul>
  *
@@ -53,10 +56,10 @@ public final class AppendSequencer {
     private static final long POLL_MILLIS = 5;
 
     /**
-     * How long a vote request waits for accepted appends to reach the log. Waiting longer is pointless, because by then
-     * the candidate has retried or has won without this replica's vote.
+     * How long a vote or install-snapshot request waits for earlier appends. Waiting longer is pointless, because its
+     * sender retries, and a candidate may have won without this replica's vote.
      */
-    private static final long VOTE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REQUEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * Runs delayed retries on dedicated threads. They must not run on the common pool: a retry may block inside Ratis,
@@ -74,6 +77,9 @@ public final class AppendSequencer {
                     ConcurrentUtils.newThreadFactory("mq-appends")));
 
     private final Consumer<Throwable> onAppendFailure;
+
+    /** The unanswered heartbeats that may advance the commit index, which Ratis does on another thread. */
+    private final AtomicInteger committingHeartbeats = new AtomicInteger();
 
     /** Held while Ratis validates a request, but not while it writes. Guards the fields below. */
     private final Lock validationLock = new ReentrantLock();
@@ -159,7 +165,10 @@ public final class AppendSequencer {
         if (validationLock.tryLock()) {
             try {
                 if (accepted.isEmpty()) {
-                    return server.appendEntriesAsync(request);
+                    CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+                    committingHeartbeats.incrementAndGet();
+                    var unused = reply.whenComplete((done, failure) -> committingHeartbeats.decrementAndGet());
+                    return reply;
                 }
             } finally {
                 validationLock.unlock();
@@ -177,19 +186,47 @@ public final class AppendSequencer {
      * @throws IOException if the accepted entries do not reach the log in time
      */
     <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
+        return when(
+                () -> accepted.stream()
+                        .allMatch(each -> each.replica.getRaftLog().contains(each.last())),
+                "this replica takes no part in an election while it appends to its log",
+                decision);
+    }
+
+    /**
+     * Runs {@code action} while the apply thread cannot reach a configuration entry: either all of them are applied, or
+     * all committed entries are applied and no request can commit another.
+     *
+     * @throws IOException if the replica does not get there in time
+     */
+    <T> T whenNoConfigurationCanBeApplied(Division replica, CheckedSupplier<T, IOException> action) throws IOException {
+        return when(
+                () -> {
+                    long applied = replica.getInfo().getLastAppliedIndex();
+                    return applied >= replica.getRaftConf().getLogEntryIndex()
+                            || (accepted.isEmpty()
+                                    && committingHeartbeats.get() == 0
+                                    && applied >= replica.getRaftLog().getLastCommittedIndex());
+                },
+                "this replica installs no snapshot while it applies earlier entries",
+                action);
+    }
+
+    private <T> T when(BooleanSupplier condition, String refusal, CheckedSupplier<T, IOException> action)
+            throws IOException {
         long start = System.nanoTime();
         validationLock.lock();
         try {
-            while (!accepted.stream().allMatch(each -> each.replica.getRaftLog().contains(each.last()))) {
-                if (System.nanoTime() - start > VOTE_WAIT_NANOS) {
-                    throw new IOException("this replica takes no part in an election while it appends to its log");
+            while (!condition.getAsBoolean()) {
+                if (System.nanoTime() - start > REQUEST_WAIT_NANOS) {
+                    throw new IOException(refusal);
                 }
                 var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
-            return decision.get();
+            return action.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while an election waited for appends");
+            throw new InterruptedIOException("interrupted while a request waited for appends");
         } finally {
             validationLock.unlock();
         }

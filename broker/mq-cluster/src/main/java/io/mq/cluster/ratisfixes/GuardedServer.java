@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -63,12 +61,10 @@ public final class GuardedServer {
                 || (request instanceof RequestVoteRequestProto vote && !vote.getPreVote())) {
             return hooks.appends().whenLogIsComplete(() -> invoke(server, method, request));
         }
-        Object answer = invoke(server, method, request);
-        if (answer instanceof InstallSnapshotReplyProto reply
-                && reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-            hooks.appends().failUnfinished("a snapshot was installed in the meantime");
+        if (request instanceof InstallSnapshotRequestProto sent) {
+            return hooks.snapshotRequests().install(server, replica, hooks, sent);
         }
-        return answer;
+        return invoke(server, method, request);
     }
 
     private static CompletableFuture<AppendEntriesReplyProto> append(

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Uninterruptibles;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.util.ExitUtils;
@@ -44,6 +45,21 @@ public final class RatisGlobals {
         isInitialized = true;
     }
 
+    /**
+     * Keeps gRPC's shared pools for {@link #stopThreads}. Call this before closing the last server. gRPC otherwise forgets
+     * a pool one second after its last use, but its threads run on and load classes two seconds later.
+     */
+    public static void retainThreads() throws ReflectiveOperationException {
+        if (Deployment.contains(TimeoutTimer.class)) {
+            Object holder = read(SharedResourceHolder.class, "holder", null);
+            synchronized (holder) {
+                for (Object resource : instances(holder).keySet()) {
+                    var unused = SharedResourceHolder.get((SharedResourceHolder.Resource<?>) resource);
+                }
+            }
+        }
+    }
+
     /** Ends the threads that outlive a Ratis server. No server can run in this class loader afterwards. */
     public static void stopThreads() throws ReflectiveOperationException {
         if (Deployment.contains(TimeoutTimer.class)) {
@@ -62,6 +78,7 @@ public final class RatisGlobals {
                 loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
             } else {
                 pool.shutdownNow();
+                var unused = Uninterruptibles.awaitTerminationUninterruptibly(pool, 1, TimeUnit.SECONDS);
             }
         }
     }
@@ -71,7 +88,7 @@ public final class RatisGlobals {
         Object holder = read(SharedResourceHolder.class, "holder", null);
         List<ExecutorService> pools = new ArrayList<>();
         synchronized (holder) {
-            for (Object instance : ((Map<?, ?>) read(SharedResourceHolder.class, "instances", holder)).values()) {
+            for (Object instance : instances(holder).values()) {
                 if (read(instance.getClass(), "payload", instance) instanceof ExecutorService pool) {
                     pools.add(pool instanceof EventLoopGroup ? 0 : pools.size(), pool);
                 }
@@ -81,6 +98,10 @@ public final class RatisGlobals {
             }
         }
         return pools;
+    }
+
+    private static Map<?, ?> instances(Object holder) throws ReflectiveOperationException {
+        return (Map<?, ?>) read(SharedResourceHolder.class, "instances", holder);
     }
 
     static List<Timer> timers() throws ReflectiveOperationException {

@@ -17,7 +17,7 @@ public interface ReplicationHooks {
 
     /**
      * Returns whether requests from other replicas are accepted. Requests must be rejected while the log is being
-     * reopened, because Ratis 3.2.2 fails to open a log that receives a request at that time.
+     * opened, because Ratis 3.2.2 fails to open a log that receives a request at that time.
      */
     boolean isTakingRequests();
 
@@ -26,4 +26,7 @@ public interface ReplicationHooks {
 
     /** Returns the sequencer that orders the incoming requests for this replica's currently open log. */
     AppendSequencer appends();
+
+    /** Returns the handler of install-snapshot requests for this replica's currently open log. */
+    SnapshotRequests snapshotRequests();
 }

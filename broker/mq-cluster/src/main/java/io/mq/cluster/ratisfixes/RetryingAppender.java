@@ -45,8 +45,6 @@ final class RetryingAppender extends GrpcLogAppender {
 
     private static final long UNRESPONSIVE_MILLIS_MIN = 2_000;
 
-    private static final long CONFIGURATION_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** After this many failures, the appender is assumed to be stuck and is replaced. */
     private static final int FAILURES_MAX = 100;
 
@@ -73,8 +71,7 @@ final class RetryingAppender extends GrpcLogAppender {
     /** When the appender first noticed that a reply seems lost, or 0 if no reply is missing. */
     private long lostNanos;
 
-    /** The time at which the Raft configuration was last sent to the follower, or 0 if never. */
-    private long configurationNanos;
+    private boolean hasRequestedSnapshot;
 
     private long firstOfferedIndex;
 
@@ -111,26 +108,17 @@ final class RetryingAppender extends GrpcLogAppender {
     /**
      * {@inheritDoc}
      *
-     * <p>Ratis repeats this request while the follower fetches a snapshot. This override removes the Raft configuration
-     * from most of the repeats, because a follower briefly has no configuration while it adopts the received one. If
-     * the follower started an election at that moment, it would conclude that it was removed, and shut down.
-     *
-     * <p>It also pauses before each repeat. Ratis would send up to 1,000 per second for the whole transfer.
+     * <p>Ratis repeats this request while the follower fetches a snapshot. This override pauses before each repeat,
+     * because Ratis would send up to 1,000 per second for the whole transfer.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable));
-        if (configurationNanos != 0) {
+        if (hasRequestedSnapshot) {
             // Pause only after building the request, because this node may no longer lead the current term afterwards.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, getHeartbeatWaitTimeMs())));
         }
-        long now = System.nanoTime();
-        boolean isKnown = configurationNanos != 0 && now - configurationNanos < CONFIGURATION_NANOS;
-        // Never omit the configuration for a new (bootstrapping) follower, which needs it to identify the leader.
-        if (isKnown && !getLeaderState().isFollowerBootstrapping(getFollower())) {
-            return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
-        }
-        configurationNanos = now;
+        hasRequestedSnapshot = true;
         return request;
     }
 

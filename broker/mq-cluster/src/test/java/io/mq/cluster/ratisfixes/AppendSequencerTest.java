@@ -68,6 +68,7 @@ class AppendSequencerTest {
             new Class<?>[] {StateMachine.class, ReplicationHooks.class},
             (proxy, method, arguments) -> switch (method.getName()) {
                 case "appends" -> appends;
+                case "snapshotRequests" -> new SnapshotRequests();
                 case "isTakingRequests" -> true;
                 default -> null;
             });

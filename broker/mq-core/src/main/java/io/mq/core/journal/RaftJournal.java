@@ -300,6 +300,10 @@ public final class RaftJournal extends QueuedJournal {
                 if (position.index() <= applied.index()) {
                     return applied;
                 }
+                if (queue.isDraining()) {
+                    // A fetch can outlast the final checkpoint, after which the shard's files and store are closed.
+                    throw new IOException("this node is stopping");
+                }
                 try {
                     change.run();
                 } catch (IOException | RuntimeException | Error e) {

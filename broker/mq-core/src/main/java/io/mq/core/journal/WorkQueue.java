@@ -100,6 +100,10 @@ final class WorkQueue {
         }
     }
 
+    boolean isDraining() {
+        return isDraining;
+    }
+
     /** Refuses new commands, and makes the journal thread exit once the queue is empty. */
     void close() {
         isDraining = true;
