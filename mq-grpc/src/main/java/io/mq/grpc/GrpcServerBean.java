@@ -70,6 +70,7 @@ public class GrpcServerBean {
     @PreDestroy
     void stop() {
         if (server != null) {
+            broker.status().announceShutdown();
             server.close();
             server = null;
         }

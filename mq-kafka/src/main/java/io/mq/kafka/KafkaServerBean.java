@@ -77,6 +77,7 @@ public class KafkaServerBean {
     @PreDestroy
     void stop() {
         if (server != null) {
+            broker.status().announceShutdown();
             server.close();
             server = null;
         }

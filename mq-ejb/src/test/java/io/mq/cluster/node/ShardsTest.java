@@ -18,6 +18,7 @@ import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.broker.transaction.PreparedTransactions;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -387,6 +388,7 @@ class ShardsTest {
     @Test
     void leadershipFailsOverAndIsRebalancedWhenNodeReturns() throws IOException {
         create("n1", "taken-over");
+        handOver("n2");
         cluster.stop("n2");
         await().atMost(SOON)
                 .until(() -> leaders().stream().noneMatch("n2"::equals)
@@ -406,5 +408,17 @@ class ShardsTest {
                     .endsWith("with n2")
                     .contains("without n2");
         }
+    }
+
+    /** A stopping node must name its successors to its clients, and the coordinator must not move shards back to it. */
+    private static void handOver(String nodeId) {
+        broker(nodeId).status().announceShutdown();
+        await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
+            assertThat(broker(nodeId).leaderships())
+                    .allMatch(shard -> shard.otherLeader().isPresent());
+            assertThat(cluster.describe().nodes())
+                    .filteredOn(ClusterDescription.Node::isDraining)
+                    .hasSize(1);
+        });
     }
 }

@@ -121,6 +121,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private volatile NodeRequestHandler requestHandler;
     private volatile ForwardedProposals proposals;
 
+    private volatile Optional<LeadershipHandover> handover = Optional.empty();
+
     /** The reason why this node was rejected from the cluster, or an empty string. */
     private volatile String refusal = "";
 
@@ -279,6 +281,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 identity,
                 task,
                 System::nanoTime);
+        handover = Optional.of(new LeadershipHandover(shardComponents, connected, () -> new Self().setDraining(true)));
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -639,15 +642,14 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     @Override
+    public void handOver() {
+        handover.ifPresent(LeadershipHandover::runAndRedirect);
+    }
+
+    @Override
     public void drain() {
+        handover.ifPresent(LeadershipHandover::run);
         isClosed = true;
-        if (peers != null) {
-            LeadershipHandover.run(
-                    shardComponents.stream()
-                            .filter(components -> components.replica().exists())
-                            .toList(),
-                    peers.present());
-        }
     }
 
     /** Disconnects from the cluster. Call this after the broker is closed. */

@@ -124,6 +124,15 @@ public final class BrokerStatus {
         return diskProbe.map(DiskProbe::latency).orElse(FsyncLatency.NONE);
     }
 
+    /**
+     * Marks the node as not ready, and waits until other nodes lead its shards. Call this before any listener closes, so
+     * that no client is sent to a leader that it cannot reach. Idempotent.
+     */
+    public void announceShutdown() {
+        markClosing();
+        membership.ifPresent(NodeMembership::handOver);
+    }
+
     void markClosing() {
         isClosing = true;
     }

@@ -115,8 +115,11 @@ public interface NodeMembership {
 
     /**
      * Before shutdown, tries to hand the shards that this node leads over to other nodes. Blocks for a short, bounded
-     * time.
+     * time. The node then serves as a follower, and is given no shard again.
      */
+    void handOver();
+
+    /** Like {@link #handOver}, but does not wait for clients to follow, and ends the node's cluster maintenance. */
     void drain();
 
     /**

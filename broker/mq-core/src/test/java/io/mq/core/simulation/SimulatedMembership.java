@@ -124,6 +124,9 @@ final class SimulatedMembership implements NodeMembership {
     }
 
     @Override
+    public void handOver() {}
+
+    @Override
     public void drain() {}
 
     @Override
