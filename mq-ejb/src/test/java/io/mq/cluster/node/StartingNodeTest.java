@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,31 @@ class StartingNodeTest {
 
             cluster.finishStart("n3");
             awaitLeaders(cluster, "n2", "n3");
+        }
+    }
+
+    @Test
+    void transferIsJudgedByItsOutcomeInsteadOfTheLeadersReply(@TempDir Path directory) throws IOException {
+        try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
+            List.of("n1", "n2").forEach(node -> cluster.start(node, directory.resolve(node)));
+            await().atMost(SOON).until(() -> cluster.node("n2").clusterNode().isReady());
+            AtomicBoolean isRelaying = new AtomicBoolean();
+            cluster.refuseRequests(request -> {
+                if (!(request instanceof NodeRequest.HandOver) || isRelaying.getAndSet(true)) {
+                    return false;
+                }
+                try {
+                    cluster.ask(cluster.leaderId(0), request);
+                    return true;
+                } finally {
+                    isRelaying.set(false);
+                }
+            });
+            await().atMost(SOON).untilAsserted(() -> {
+                String follower = cluster.leaderId(0).equals("n1") ? "n2" : "n1";
+                assertThat(cluster.node("n1").broker().cluster().transfer("0", follower))
+                        .succeedsWithin(SOON);
+            });
         }
     }
 

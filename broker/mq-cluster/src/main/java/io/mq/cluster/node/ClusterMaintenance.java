@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,10 +136,10 @@ final class ClusterMaintenance {
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
             problem = WAS_REMOVED;
         }
-        diagnosis.endStep(shards.stream()
-                .filter(shard -> shard.monitor().elections().isRepeating())
-                .map(ReplicaMaintenance::shard)
-                .toList());
+        Map<String, Long> repeating = new LinkedHashMap<>();
+        shards.forEach(shard ->
+                shard.monitor().elections().lastRepeatNanos().ifPresent(nanos -> repeating.put(shard.shard(), nanos)));
+        diagnosis.endStep(repeating);
     }
 
     private void announce(NodeInfo next) {

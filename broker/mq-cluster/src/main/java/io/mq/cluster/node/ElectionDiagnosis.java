@@ -8,6 +8,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,8 @@ final class ElectionDiagnosis {
 
     private static final Duration THROTTLING_INTERVAL = Duration.ofSeconds(10);
 
-    /** Keeps a single event, such as the garbage collection after the boot, from hiding a cause that persists. */
-    private static final Duration SUPERSEDED_AFTER = Duration.ofSeconds(30);
+    /** An event that preceded the last election by more than this has not caused it. */
+    private static final Duration EVIDENCE_AGE_MAX = Duration.ofSeconds(30);
 
     /** Occasional throttling is normal under a CPU limit. */
     private static final int THROTTLED_PERCENT_MIN = 25;
@@ -119,7 +120,6 @@ final class ElectionDiagnosis {
             lastThrottling = Optional.of(current);
             throttlingNanos = now;
         }
-        evidence.values().removeIf(found -> now - found.nanos > ElectionHistory.WINDOW.toNanos());
     }
 
     /** Returns whether this process was paused so recently that a new term may be the result. */
@@ -127,8 +127,8 @@ final class ElectionDiagnosis {
         return nanoClock.getAsLong() - pausedNanos < timeout.max().toNanos();
     }
 
-    /** @param shards the shards with repeated elections */
-    void endStep(List<String> shards) {
+    /** @param shards the time of the last election in each shard that has repeated ones */
+    void endStep(Map<String, Long> shards) {
         Optional<String> next = shards.isEmpty() ? Optional.empty() : Optional.of(explain(shards));
         if (problem.isEmpty()) {
             next.ifPresent(text -> LOG.log(Level.WARNING, text));
@@ -138,18 +138,18 @@ final class ElectionDiagnosis {
         idleNanos = OptionalLong.of(nanoClock.getAsLong());
     }
 
-    private String explain(List<String> shards) {
-        long newest =
-                evidence.values().stream().mapToLong(Evidence::nanos).max().orElse(0);
+    private String explain(Map<String, Long> shards) {
+        long electionNanos = Collections.max(shards.values());
         String cause = evidence.entrySet().stream()
-                .filter(found -> newest - found.getValue().nanos < SUPERSEDED_AFTER.toNanos())
+                .filter(found -> electionNanos - found.getValue().nanos
+                        < timeout.extend(EVIDENCE_AGE_MAX).toNanos())
                 .findFirst()
                 .map(found -> found.getKey().text.formatted(found.getValue().value))
                 .orElse(NO_EVIDENCE);
         return "repeated elections in %s %s, at least %d in %d minutes: the likely cause is %s, or raise mq.cluster.election-timeout (now %dms) on all nodes"
                 .formatted(
                         shards.size() == 1 ? "shard" : "shards",
-                        String.join(", ", shards),
+                        String.join(", ", shards.keySet()),
                         ElectionHistory.REPEATED,
                         ElectionHistory.WINDOW.toMinutes(),
                         cause,

@@ -5,6 +5,7 @@ import io.mq.cluster.ratis.ShardStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -58,7 +59,10 @@ final class ElectionHistory {
                 && silence.compareTo(timeout.min().multipliedBy(3).dividedBy(4)) < 0;
     }
 
-    boolean isRepeating() {
-        return elections.size() == REPEATED && nanoClock.getAsLong() - elections.element() < WINDOW.toNanos();
+    /** Returns the time of the last election, or empty unless there have been repeated ones. */
+    OptionalLong lastRepeatNanos() {
+        boolean isRepeating =
+                elections.size() == REPEATED && nanoClock.getAsLong() - elections.element() < WINDOW.toNanos();
+        return isRepeating ? OptionalLong.of(elections.getLast()) : OptionalLong.empty();
     }
 }

@@ -42,24 +42,24 @@ class RepeatedElectionsTest {
     void coldStartAndTransfersDoNotCount() {
         passTerms(Optional.empty(), 1000, false);
         passTerms(Optional.of("n1.1"), 250, false);
-        assertThat(history.isRepeating()).isFalse();
+        assertThat(history.lastRepeatNanos()).isEmpty();
     }
 
     @Test
     void termsAfterSilenceOrPauseCountUntilTheyAreOld() {
         passTerms(Optional.of("n1.1"), 450, false);
-        assertThat(history.isRepeating()).isTrue();
+        assertThat(history.lastRepeatNanos()).isPresent();
         clock.addAndGet(ElectionHistory.WINDOW.toNanos());
-        assertThat(history.isRepeating()).isFalse();
+        assertThat(history.lastRepeatNanos()).isEmpty();
         passTerms(Optional.of("n1.1"), 0, true);
-        assertThat(history.isRepeating()).isTrue();
+        assertThat(history.lastRepeatNanos()).isPresent();
     }
 
     private String problemAfter(long millis, long fsyncMillis) {
         clock.addAndGet(Duration.ofMillis(millis).toNanos());
         Duration fsync = Duration.ofMillis(fsyncMillis);
         diagnosis.beginStep(new FsyncLatency(fsync, fsync, Duration.ofSeconds(1)));
-        diagnosis.endStep(List.of("0"));
+        diagnosis.endStep(Map.of("0", clock.get()));
         return diagnosis.problem().orElseThrow();
     }
 
