@@ -224,6 +224,7 @@ public final class ChaosCommand implements Callable<Integer> {
                     "--gap-seconds",
                     "--upgrade-from",
                     "--applications",
+                    "--python-worker",
                     "--light",
                     "--secure")) {
                 if (spec.commandLine().getParseResult().hasMatchedOption(option)) {

@@ -1,8 +1,10 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.application.Python;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.progress.ProgressCheck;
 import io.mq.testkit.cluster.Network;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Spec;
 final class ClusterOptions {
 
     private static final String NEEDED =
-            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices; hung-disk, slow-disk and clock faults need Linux, gcc and the C library's headers";
+            "network faults need Linux, root, ip and util-linux; slow also needs tc with the tbf qdisc; full-disk needs root, mkfs.ext4 and loop devices; hung-disk, slow-disk and clock faults need Linux, gcc and the C library's headers; rollbacks need Linux";
 
     @Option(
             names = "--groups",
@@ -57,6 +59,12 @@ final class ClusterOptions {
     private boolean hasApplications;
 
     @Option(
+            names = "--python-worker",
+            description =
+                    "With --nodes: also run a worker of mq's Python library in a group with rate and concurrency limits, and publish its jobs with deduplication ids. Uses $PYTHON or /usr/bin/python3.")
+    private boolean hasWorker;
+
+    @Option(
             names = "--light",
             description =
                     "With --nodes and log groups: limit the workload to about 20 messages/s, for a small machine.")
@@ -92,8 +100,8 @@ final class ClusterOptions {
         if (nodes == 1 && faults != null) {
             throw bad("--faults requires a cluster (--nodes 3); a single node is always killed");
         }
-        if (nodes == 1 && (hasApplications || isLight)) {
-            throw bad("--applications and --light require a cluster (--nodes 3)");
+        if (nodes == 1 && (hasApplications || hasWorker || isLight)) {
+            throw bad("--applications, --python-worker and --light require a cluster (--nodes 3)");
         }
         if (isLight && !consumers.equals("log")) {
             throw bad("--light requires log groups, so it cannot be combined with --consumers " + consumers);
@@ -114,6 +122,13 @@ final class ClusterOptions {
         }
         if (hasApplications) {
             plan.withApplications();
+        }
+        if (hasWorker) {
+            try {
+                plan.withWorker(Python.find());
+            } catch (IOException e) {
+                throw bad("--python-worker " + e.getMessage());
+            }
         }
     }
 

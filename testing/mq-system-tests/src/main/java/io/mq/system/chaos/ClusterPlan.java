@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import io.mq.system.chaos.application.Python;
 import io.mq.system.chaos.fault.FaultKind;
 import io.mq.system.chaos.kafka.KafkaWorkload;
 import io.mq.system.chaos.log.LogWorkload;
@@ -48,6 +49,9 @@ public final class ClusterPlan {
 
     /** The server jar that the nodes run before the first round; empty for the current version. */
     Optional<Path> released = Optional.empty();
+
+    /** Empty for a run without the Python worker. */
+    Optional<Python> python = Optional.empty();
 
     Workload workload;
     boolean hasApplications;
@@ -152,6 +156,12 @@ public final class ClusterPlan {
     /** Runs applications with default client settings beside the workload. */
     public ClusterPlan withApplications() {
         hasApplications = true;
+        return this;
+    }
+
+    /** Runs a Python worker beside the workload. */
+    public ClusterPlan withWorker(Python interpreter) {
+        python = Optional.of(interpreter);
         return this;
     }
 

@@ -28,6 +28,7 @@ public record ClusterReport(
         QueueReport queue,
         Gaps gaps,
         ApplicationReport applications,
+        LogReport logs,
         List<String> outages,
         String stuck,
         long residentMegabytesMax,
@@ -44,7 +45,12 @@ public record ClusterReport(
     /** Returns whether the checks found no violation and no difference between replicas. */
     @Override
     public boolean isGood() {
-        return lost == 0 && reordered == 0 && divergent == 0 && queue.isGood() && outages.isEmpty();
+        return lost == 0
+                && reordered == 0
+                && divergent == 0
+                && queue.isGood()
+                && outages.isEmpty()
+                && logs.failures().isEmpty();
     }
 
     @Override
@@ -52,7 +58,7 @@ public record ClusterReport(
         return ("{\"rounds\": %d, \"faults\": %s, \"acknowledged\": %d, \"lost\": %d, \"unchecked\": %d, \"duplicated\": %d, "
                         + "\"reordered\": %d, \"divergent\": %d, %s\"stuck\": %b, \"gap_ms\": %s, \"gap_ms_by_fault\": %s, "
                         + "\"consumer_gap_ms\": %s, \"gap_ms_during_fault\": %s, \"outages\": %s, "
-                        + "\"applications\": %s, \"rss_mib_max\": %d, \"seed\": %d}")
+                        + "\"applications\": %s, \"restart_rounds\": %d, \"logs\": %s, \"rss_mib_max\": %d, \"seed\": %d}")
                 .formatted(
                         rounds,
                         gaps.faultsJson(),
@@ -70,6 +76,8 @@ public record ClusterReport(
                         gaps.duringFaultsJson(),
                         new Gson().toJson(outages),
                         applications.toJson(),
+                        gaps.restartRounds(),
+                        new Gson().toJson(logs),
                         residentMegabytesMax,
                         seed);
     }
@@ -78,6 +86,7 @@ public record ClusterReport(
     public String toText() {
         return """
                 rounds            %,15d
+                with a restart    %,15d
                 acknowledged      %,15d
                 lost              %,15d
                 unchecked         %,15d   deleted by retention before they were checked
@@ -85,11 +94,15 @@ public record ClusterReport(
                 reordered         %,15d
                 divergent         %,15d
                 outages           %,15d   checks that failed while a fault lasted
+                logged errors     %,15d   SEVERE lines and uncaught exceptions
+                log failures      %,15d   errors in routine rounds, false or missing reports of a rollback
+                rollbacks         %,15d   detected by the nodes
                 %smemory at most    %,15d   MiB per node
                 seed              %15d
 
                 %s%s""".formatted(
                         rounds,
+                        gaps.restartRounds(),
                         acknowledged,
                         lost,
                         unchecked,
@@ -97,10 +110,13 @@ public record ClusterReport(
                         reordered,
                         divergent,
                         outages.size(),
+                        logs.errors(),
+                        logs.failures().size(),
+                        logs.rollbacks(),
                         queue.toTable(),
                         residentMegabytesMax,
                         seed,
-                        gaps.table() + applications.toTable(),
+                        gaps.table() + applications.toTable() + logs.quotes(),
                         outages.stream().map(outage -> "\nOUTAGE: " + outage).collect(Collectors.joining()));
     }
 }

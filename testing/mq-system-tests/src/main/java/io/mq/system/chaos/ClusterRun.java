@@ -24,6 +24,7 @@ import io.mq.testkit.cluster.Node;
 import io.mq.testkit.cluster.StuckException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -83,6 +84,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     private final Workload workload;
     private final Findings findings;
     private final Applications applications;
+    private final NodeLogs logs;
     private final Gaps gaps = new Gaps();
 
     private Cluster cluster;
@@ -103,6 +105,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         this.random = new Random(seed);
         this.workload = plan.workload;
         this.findings = new Findings(progress);
+        this.logs = new NodeLogs(progress);
         this.applications = new Applications(findings, progress);
     }
 
@@ -110,6 +113,8 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     protected void start() throws IOException, InterruptedException, StuckException {
         cluster = plan.launch(rounds);
         closeAtEnd(cluster);
+        Path jar = plan.options().jar();
+        cluster.nodes().forEach(node -> logs.watch(node.id(), () -> node.logOf(jar)));
         closeAtEnd(workload::close);
         cluster.awaitReady(Fault.READY_LIMIT);
         try (Connection connection = new Connection(anyNode().grpcAddress(), cluster.login())) {
@@ -123,6 +128,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         if (plan.hasApplications) {
             applications.addJavaClients();
         }
+        plan.python.ifPresent(python -> applications.addWorker(python, plan.directory));
         closeAtEnd(applications);
         applications.start(cluster, plan.shards);
     }
@@ -161,6 +167,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                 workload.queueReport(),
                 gaps,
                 applications.report(),
+                logs.finish(),
                 findings.outages(),
                 stuck,
                 residentMegabytesMax,
@@ -182,6 +189,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
             awaitFirstMessages(all);
             TimeUnit.MILLISECONDS.sleep(random.nextInt(SETTLE_MILLIS_MIN, SETTLE_MILLIS_MAX));
             clocks().forEach(GapClock::begin);
+            logs.begin(NodeLogs.Period.of(round, fault));
             applications.beginRound();
             injectedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             during = check.run();
@@ -384,6 +392,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         for (Node node : cluster.nodes()) {
             check(node, true);
         }
+        logs.begin(NodeLogs.Period.routine("the final stop"));
         for (Node node : cluster.nodes()) {
             int status = node.stop(STOP_TIMEOUT);
             if (status != 0) {
@@ -391,12 +400,12 @@ public final class ClusterRun extends Campaign<ClusterReport> {
                         "%s exited with status %d when it was stopped; see its server.err%n", node.id(), status);
             }
         }
-        int logs = Divergence.find(
+        int compared = Divergence.find(
                 cluster.nodes().stream().map(Node::dataDirectory).toList(),
                 workload.acknowledgedEnds(),
                 workload.wholeTopics(),
                 plan.isTiered,
                 findings);
-        progress.printf("%d logs were compared between the nodes%n", logs);
+        progress.printf("%d logs were compared between the nodes%n", compared);
     }
 }

@@ -39,6 +39,14 @@ final class Gaps {
                 .add(gap);
     }
 
+    int restartRounds() {
+        return gaps.entrySet().stream()
+                .filter(each -> each.getKey().restartsNode())
+                .flatMap(each -> each.getValue().values().stream())
+                .mapToInt(List::size)
+                .sum();
+    }
+
     /** Returns the number of rounds for each kind of fault. */
     String faultsJson() {
         return gaps.entrySet().stream()

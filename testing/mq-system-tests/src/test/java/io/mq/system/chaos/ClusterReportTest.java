@@ -15,10 +15,28 @@ import org.junit.jupiter.api.Test;
 class ClusterReportTest {
 
     private final Gaps gaps = new Gaps();
+    private LogReport logs = new LogReport(1, 0, List.of(), List.of("an error during a cut"));
 
     private ClusterReport report(String... outages) {
         return new ClusterReport(
-                3, 9, 0, 0, 0, 0, 0, QueueReport.NONE, gaps, new ApplicationReport(), List.of(outages), "", 0, 1);
+                3, 9, 0, 0, 0, 0, 0, QueueReport.NONE, gaps, new ApplicationReport(), logs, List.of(outages), "", 0, 1);
+    }
+
+    @Test
+    void logFailureFailsARunThatLostNothing() {
+        logs = new LogReport(1, 0, List.of("an error at a stop"), List.of());
+
+        assertThat(report().exitStatus()).isOne();
+        assertThat(List.of(report().toText(), report().toJson())).allMatch(text -> text.contains("an error at a stop"));
+    }
+
+    @Test
+    void roundsWithARestartAreCounted() {
+        for (FaultKind kind : List.of(FaultKind.KILL, FaultKind.KILL, FaultKind.CUT, FaultKind.ROLLBACK)) {
+            gaps.add(new Fault(kind, List.of(), "leader", () -> {}, Duration.ZERO, () -> {}), new Gaps.Gap(1, 1));
+        }
+
+        assertThat(report().toText()).containsPattern("with a restart +3");
     }
 
     @Test

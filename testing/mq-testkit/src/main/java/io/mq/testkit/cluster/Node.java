@@ -11,13 +11,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** One server of a cluster, which keeps its addresses across restarts. Not thread-safe. */
@@ -26,6 +27,9 @@ public final class Node {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration REST_TIMEOUT = Duration.ofMinutes(1);
     private static final int LAST_LINES = 25;
+
+    /** Large entries of the data directory that hold no broker data. */
+    private static final Set<String> NOT_DATA = Set.of("runtime", "reserve");
 
     private final int number;
     private NodeAddress address;
@@ -40,6 +44,9 @@ public final class Node {
     private Optional<FaultShim> shim = Optional.empty();
     private Login login = Login.NONE;
     private HttpClient http = login.http();
+
+    /** The jar of each launch, by the position in the {@link #log} at which its output begins. */
+    private final NavigableMap<Integer, Path> launches = new TreeMap<>();
 
     /** Null before the first launch. */
     private ServerProcess server;
@@ -134,6 +141,7 @@ public final class Node {
     }
 
     void launch() throws IOException {
+        launches.put(log().length(), options.jar());
         server = ServerProcess.launch(options);
     }
 
@@ -214,18 +222,32 @@ public final class Node {
      * ones, as an operator would.
      */
     public void loseData() throws IOException {
-        List<Path> deepestFirst;
-        try (Stream<Path> paths = Files.walk(dataDirectory())) {
-            deepestFirst = paths.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : deepestFirst) {
-            if (!path.equals(dataDirectory())) {
-                Files.delete(path);
-            }
-        }
+        DataFiles.deleteContents(dataDirectory(), Set.of());
         if (authority.isPresent()) {
             secure("--authority", authority.get());
         }
+    }
+
+    /** Copies the data of a running node as a crash would leave it. The node is suspended meanwhile. */
+    public void copyData() throws IOException, InterruptedException {
+        pause();
+        try {
+            server.awaitPaused();
+            DataFiles.copyContents(dataDirectory(), copyDirectory(), NOT_DATA);
+        } finally {
+            resume();
+        }
+    }
+
+    /** Replaces the data of a stopped node with the result of {@link #copyData}, and deletes that copy. */
+    public void rollBackData() throws IOException {
+        DataFiles.deleteContents(dataDirectory(), NOT_DATA);
+        DataFiles.copyContents(copyDirectory(), dataDirectory(), Set.of());
+        DataFiles.deleteContents(copyDirectory(), Set.of());
+    }
+
+    private Path copyDirectory() {
+        return options.directory().resolve("data-copy");
     }
 
     /**
@@ -314,6 +336,19 @@ public final class Node {
     /** Returns the node's standard error output, including that of earlier processes. */
     public String log() {
         return server == null ? "" : server.errors();
+    }
+
+    /** Returns the parts of the {@link #log} that were written while the node ran the given jar. */
+    public String logOf(Path jar) {
+        String log = log();
+        StringBuilder parts = new StringBuilder();
+        launches.forEach((start, launched) -> {
+            if (launched.equals(jar)) {
+                Integer end = launches.higherKey(start);
+                parts.append(log, start, end == null ? log.length() : end);
+            }
+        });
+        return parts.toString();
     }
 
     /** Returns the resident set size in MiB. */

@@ -19,7 +19,8 @@ public final class Programs {
         return run(List.of(line.split(" ")));
     }
 
-    static String run(List<String> command) throws IOException {
+    /** Like {@link #run(String)}, for words that may contain spaces. */
+    public static String run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();

@@ -26,6 +26,8 @@ public final class ServerProcess implements Closeable {
      */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final Duration PAUSE_TIMEOUT = Duration.ofMinutes(1);
+
     private static final String READY = " is ready after ";
 
     private static final Pattern OUT_OF_MEMORY = Pattern.compile("OutOf(Direct)?Memory(Error:| encountered)");
@@ -197,6 +199,32 @@ public final class ServerProcess implements Closeable {
     /** Suspends the process with SIGSTOP. */
     public void pause() throws IOException {
         signal("STOP");
+    }
+
+    /** Waits until {@link #pause} has reached all threads, each of which first finishes its file operation. Needs Linux. */
+    public void awaitPaused() throws IOException, InterruptedException {
+        long end = System.nanoTime() + PAUSE_TIMEOUT.toNanos();
+        while (true) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid()), "task"))) {
+                if (threads.allMatch(ServerProcess::isStopped)) {
+                    return;
+                }
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new IOException("process %d still runs %s after SIGSTOP".formatted(pid(), PAUSE_TIMEOUT));
+            }
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+    }
+
+    private static boolean isStopped(Path thread) {
+        try {
+            return Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1)
+                    .contains(") T ");
+        } catch (IOException e) {
+            // The thread has ended.
+            return true;
+        }
     }
 
     /** Resumes the process with SIGCONT. */

@@ -2,6 +2,7 @@ package io.mq.system.chaos.application;
 
 import io.mq.system.chaos.workload.GapClock;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.BitSet;
@@ -13,13 +14,11 @@ import java.util.concurrent.TimeUnit;
 /** Records what one application sent and received, how long it waited, and the errors that reached it. Thread-safe. */
 final class ApplicationLedger {
 
-    /** Longer waits are printed with their time, for comparison with the nodes' logs. */
-    private static final long NOTABLE_MILLIS = 1000;
-
     /** A client that has stopped fails every call, so a round prints only its first errors. */
     private static final int ERRORS_SHOWN_MAX = 10;
 
     private final String name;
+    private final Duration usualWaitMax;
     private final PrintStream progress;
     private final BitSet acknowledged = new BitSet();
     private final BitSet received = new BitSet();
@@ -34,7 +33,9 @@ final class ApplicationLedger {
 
     private long errors;
 
-    ApplicationLedger(String name, PrintStream progress) {
+    /** Waits above {@code usualWaitMax} are printed with their time, for comparison with the nodes' logs. */
+    ApplicationLedger(String name, Duration usualWaitMax, PrintStream progress) {
+        this.usualWaitMax = usualWaitMax;
         this.name = name;
         this.progress = progress;
     }
@@ -46,7 +47,7 @@ final class ApplicationLedger {
     synchronized void recordAcknowledged(int number, long nowNanos) {
         acknowledged.set(number);
         if (!received.get(number)) {
-            pendingNanos.put(number, nowNanos);
+            pendingNanos.putIfAbsent(number, nowNanos);
         }
         showWait("producer", number, sends.recordProgress(nowNanos));
     }
@@ -73,7 +74,7 @@ final class ApplicationLedger {
     }
 
     private void showWait(String side, int number, long millis) {
-        if (millis > NOTABLE_MILLIS) {
+        if (millis > usualWaitMax.toMillis()) {
             show("%s waited %,d ms for message %d".formatted(side, millis, number));
         }
     }

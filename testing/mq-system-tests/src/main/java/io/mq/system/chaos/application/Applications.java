@@ -7,6 +7,7 @@ import io.mq.testkit.cluster.Cluster;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,11 @@ public final class Applications implements Closeable {
     public void addJavaClients() {
         applications.addAll(
                 List.of(new GrpcApplication(progress), new KafkaApplication(progress), new JmsApplication(progress)));
+    }
+
+    /** Adds the Python worker, which writes its log to the directory. */
+    public void addWorker(Python python, Path directory) {
+        applications.add(new PythonWorker(python, directory, findings, progress));
     }
 
     /** Starts the applications, and waits for their first messages. */

@@ -36,7 +36,7 @@ abstract class JavaApplication implements Application {
 
     JavaApplication(String name, PrintStream progress) {
         this.topic = "chaos-application-" + name;
-        this.ledger = new ApplicationLedger(name, progress);
+        this.ledger = new ApplicationLedger(name, Duration.ofSeconds(1), progress);
     }
 
     @Override

@@ -9,7 +9,7 @@ import jakarta.jms.JMSProducer;
 import jakarta.jms.Queue;
 import java.io.PrintStream;
 
-/** A JMS producer and a listener with default settings, on a queue that is created on first use. */
+/** A JMS producer and a listener on a queue, with default settings. */
 final class JmsApplication extends JavaApplication {
 
     JmsApplication(PrintStream progress) {
@@ -18,6 +18,7 @@ final class JmsApplication extends JavaApplication {
 
     @Override
     public void start(Cluster cluster, int partitions) {
+        createTopic(cluster, partitions);
         MqConnectionFactory factory = new MqConnectionFactory(String.join(",", cluster.grpcAddresses()));
         Login login = cluster.login();
         login.user().ifPresent(user -> {

@@ -76,7 +76,7 @@ public final class FaultGenerator {
         this.random = random;
     }
 
-    public Fault next() {
+    public Fault next() throws InterruptedException, StuckException {
         if (left.isEmpty()) {
             left.addAll(kinds);
             Collections.shuffle(left, random);
@@ -104,6 +104,8 @@ public final class FaultGenerator {
             case CLOCK_AHEAD -> skew(kind, leader.orElseGet(this::any), SKEW);
             case CLOCK_BEHIND -> skew(kind, leader.orElseGet(this::any), SKEW.negated());
             case NEW_ADDRESS -> newAddress(leaderOrAny(leader));
+            case ROLLBACK -> Rollback.choose(cluster, random).underSameLeader();
+            case ROLLBACK_NO_LEADER -> Rollback.choose(cluster, random).withoutLeader();
         };
     }
 
@@ -274,11 +276,16 @@ public final class FaultGenerator {
         stop(victim);
         cluster.changeClusterAddress(victim);
         cluster.start(victim);
+        awaitLive(victim);
+        cluster.awaitReady(REJOIN_LIMIT);
+    }
+
+    /** Waits until a launched node has started or exited. The caller's next wait for readiness reports a failure. */
+    static void awaitLive(Node node) throws InterruptedException {
         long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
-        while (victim.isAlive() && !victim.isLive() && System.nanoTime() - end < 0) {
+        while (node.isAlive() && !node.isLive() && System.nanoTime() - end < 0) {
             Thread.sleep(POLL_MILLIS);
         }
-        cluster.awaitReady(REJOIN_LIMIT);
     }
 
     private Fault fault(FaultKind kind, List<Node> victims, Fault.Step inject, int durationMillis, Fault.Step repair) {

@@ -35,7 +35,13 @@ public enum FaultKind {
             "the leader's clock is 2 h ahead; no message may be deleted or expire early",
             network -> FaultShim.isPossible()),
     CLOCK_BEHIND("the same with a clock that is 2 h behind", network -> FaultShim.isPossible()),
-    NEW_ADDRESS("SIGTERM, and restart with the same data and a new cluster port");
+    NEW_ADDRESS("SIGTERM, and restart with the same data and a new cluster port"),
+    ROLLBACK(
+            "a follower restarts from an older copy of its data, and must rejoin by itself",
+            network -> Rollback.isPossible()),
+    ROLLBACK_NO_LEADER(
+            "the same while the leader is suspended and the third voter has missed writes",
+            network -> Rollback.isPossible());
 
     private final String description;
 
@@ -65,6 +71,31 @@ public enum FaultKind {
         return switch (this) {
             case HUNG_DISK_LEADER, HUNG_DISK_FOLLOWER, SLOW_DISK_LEADER, SLOW_DISK_ALL, CLOCK_AHEAD, CLOCK_BEHIND ->
                 true;
+            default -> false;
+        };
+    }
+
+    /** Returns whether operators do this on purpose, so that no node may log an error. */
+    public boolean isRoutine() {
+        return this == STOP || this == ROLL || this == LOSE_DATA || this == NEW_ADDRESS;
+    }
+
+    public boolean isRollback() {
+        return this == ROLLBACK || this == ROLLBACK_NO_LEADER;
+    }
+
+    public boolean restartsNode() {
+        return switch (this) {
+            case KILL,
+                    KILL_LEADER,
+                    KILL_COORDINATOR,
+                    KILL_ALL,
+                    STOP,
+                    ROLL,
+                    LOSE_DATA,
+                    NEW_ADDRESS,
+                    ROLLBACK,
+                    ROLLBACK_NO_LEADER -> true;
             default -> false;
         };
     }
