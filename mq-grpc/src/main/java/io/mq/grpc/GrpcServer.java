@@ -40,6 +40,7 @@ import io.mq.grpc.service.LeaderWatches;
 import io.mq.grpc.service.LongLivedCalls;
 import io.mq.grpc.service.MessageQueueService;
 import io.mq.grpc.service.QueueCalls;
+import io.mq.grpc.service.RefusalInterceptor;
 import io.mq.grpc.service.TransactionCalls;
 import io.mq.grpc.service.UnaryResponder;
 import io.mq.grpc.service.Warnings;
@@ -176,6 +177,7 @@ public final class GrpcServer implements Closeable {
                     .addTransportFilter(forwarding)
                     .addTransportFilter(new ClientConnections(outboundFlows, sessions.clients()))
                     .intercept(auth)
+                    .intercept(new RefusalInterceptor(broker.refusals(), loops))
                     .intercept(outboundFlows)
                     .intercept(new ClientAddress())
                     .intercept(inbound)

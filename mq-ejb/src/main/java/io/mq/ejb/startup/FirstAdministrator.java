@@ -40,6 +40,7 @@ final class FirstAdministrator {
     private final Broker broker;
     private final Path file;
     private final User user;
+    private final CompletableFuture<Void> stored = new CompletableFuture<>();
     private final Executor retryExecutor = CompletableFuture.delayedExecutor(
             RETRY_SECONDS, TimeUnit.SECONDS, ClusterThreads.boundedPool("mq-first-administrator", 1, 1));
 
@@ -47,10 +48,12 @@ final class FirstAdministrator {
         this.broker = broker;
         this.file = file;
         this.user = user;
+        broker.refusals().deferUntil(stored);
     }
 
     /**
-     * Creates the administrator asynchronously, retrying until the broker accepts the command.
+     * Creates the administrator asynchronously, retrying until the broker accepts the command. Until then, the node
+     * refuses no credentials as wrong.
      *
      * @param given the administrator file named in the settings. It is used only if the data directory has no such file
      *     and no user exists. It is never deleted.
@@ -105,6 +108,7 @@ final class FirstAdministrator {
                 .filter(present -> present.origin().equals(user.origin()))
                 .isPresent();
         var unused = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
+                .thenRun(() -> stored.complete(null))
                 .thenRun(this::delete)
                 .exceptionally(failure -> tryAgain(failure, this::create));
     }
@@ -119,6 +123,7 @@ final class FirstAdministrator {
                         ? put(Expected.NOTHING)
                         : CompletableFuture.completedFuture(false))
                 .thenAccept(isNew -> {
+                    stored.complete(null);
                     if (isNew) {
                         LOG.log(Level.INFO, "''{0}'' is an administrator", user.name());
                     }

@@ -202,7 +202,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
                     PublishStreamMessages.batch(frame, hasProducer),
                     RecordMessages.durability(frame.durability()));
         } catch (BrokerException e) {
-            return CompletableFuture.failedFuture(e);
+            return session.refusals().fail(e);
         }
     }
 

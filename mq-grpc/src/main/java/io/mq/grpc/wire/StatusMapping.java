@@ -27,7 +27,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Maps broker errors to and from gRPC statuses. No other class does this mapping. */
+/**
+ * Maps broker errors to and from gRPC statuses. No other class does this mapping. A status has the broker error as its
+ * cause, which interceptors see and gRPC does not send.
+ */
 public final class StatusMapping {
 
     /** The {@link ErrorInfo} domain, which identifies the error reasons as mq's. */
@@ -46,10 +49,8 @@ public final class StatusMapping {
     public static void close(ServerCall<?, ?> call, Throwable reason) {
         if (Failures.cause(reason) instanceof BrokerException refusal) {
             // Build the status directly. Creating a gRPC exception would capture a deep stack trace for each rejection.
-            Status details = toStatus(refusal);
             Metadata trailers = new Metadata();
-            trailers.put(DETAILS, details.toByteArray());
-            call.close(io.grpc.Status.fromCodeValue(details.getCode()).withDescription(details.getMessage()), trailers);
+            call.close(toGrpc(refusal, trailers), trailers);
             return;
         }
         StatusRuntimeException status = toException(reason);
@@ -61,9 +62,20 @@ public final class StatusMapping {
 
     public static StatusRuntimeException toException(Throwable failure) {
         Throwable cause = Failures.cause(failure);
-        return cause instanceof StatusRuntimeException status
-                ? status
-                : StatusProto.toStatusRuntimeException(toStatus(refusal(cause)));
+        if (cause instanceof StatusRuntimeException status) {
+            return status;
+        }
+        Metadata trailers = new Metadata();
+        return toGrpc(refusal(cause), trailers).asRuntimeException(trailers);
+    }
+
+    /** Returns the error's status, and adds its details to the trailers. */
+    private static io.grpc.Status toGrpc(BrokerException refusal, Metadata trailers) {
+        Status details = toStatus(refusal);
+        trailers.put(DETAILS, details.toByteArray());
+        return io.grpc.Status.fromCodeValue(details.getCode())
+                .withDescription(details.getMessage())
+                .withCause(refusal);
     }
 
     /**

@@ -143,7 +143,7 @@ public final class Login implements AutoCloseable {
             throw new IllegalSaslStateException("send SaslAuthenticate first");
         }
         Credentials credentials = credentials(Optional.empty());
-        // Only passwords and JWTs are checked asynchronously.
+        // Only passwords and tokens are checked asynchronously.
         accept(credentials, sessions.signIn(credentials).join());
     }
 
@@ -196,7 +196,9 @@ public final class Login implements AutoCloseable {
     }
 
     private static SaslAuthenticateResponseData refuse(Call call, Throwable failure) {
-        if (Failures.hasReason(failure, Reason.BROKER_BUSY) || Failures.hasReason(failure, Reason.QUOTA_EXCEEDED)) {
+        if (Failures.hasReason(failure, Reason.BROKER_BUSY)
+                || Failures.hasReason(failure, Reason.QUOTA_EXCEEDED)
+                || Failures.hasReason(failure, Reason.NOT_LEADER)) {
             // Clients give up after any error in this response, but connect again after a disconnect.
             call.omitResponse();
             REFUSALS.log(call.clientAddress(), Failures.cause(failure).getMessage());

@@ -103,6 +103,20 @@ public final class KafkaNodes implements AutoCloseable {
                 .thenApplyAsync(isCaughtUp -> isCaughtUp, call.worker());
     }
 
+    /** Like {@link #tryCatchUp}, but is content with a complete list of topics, so that it can do without other shards. */
+    CompletableFuture<Boolean> tryLearnAllTopics(Call call) {
+        return tryCatchUp(call)
+                .thenCompose(isCaughtUp -> isCaughtUp
+                        ? CompletableFuture.completedFuture(true)
+                        : broker.refusals()
+                                .catchUp()
+                                .handleAsync(
+                                        (done, failure) -> failure == null
+                                                && isInformed()
+                                                && !broker.refusals().lacksTopics(),
+                                        call.worker()));
+    }
+
     private List<String> leadersWithoutListener() {
         List<String> listening =
                 directory.others().stream().map(Listener::nodeId).toList();

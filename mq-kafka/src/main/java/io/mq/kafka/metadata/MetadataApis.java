@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
@@ -103,25 +104,26 @@ public final class MetadataApis {
         boolean isComplete = !isAll
                 && nodes.isInformed()
                 && wanted.stream().allMatch(each -> find(each).isPresent());
-        return (isComplete ? CompletableFuture.completedFuture(false) : nodes.tryCatchUp(call))
-                .thenCompose(isCaughtUp -> {
-                    if (!isCaughtUp && !nodes.isInformed()) {
-                        return sendElsewhere(call);
-                    }
-                    CompletableFuture<List<Found>> found = isAll
-                            ? CompletableFuture.completedFuture(call.session().topics().stream()
-                                    .map(TopicDescription::topic)
-                                    .map(Found::of)
-                                    .toList())
-                            : Steps.each(
-                                    call,
-                                    wanted,
-                                    each -> resolve(call, each, request.allowAutoTopicCreation() && isCaughtUp),
-                                    (each, failure) -> Found.error(each, code(failure, isCaughtUp)));
-                    return found.thenCompose(all -> call.reserve(
-                                    all.stream().mapToLong(Found::heapBytes).sum())
+        Supplier<CompletableFuture<Boolean>> catchUp =
+                () -> isAll ? nodes.tryLearnAllTopics(call) : nodes.tryCatchUp(call);
+        return (isComplete ? CompletableFuture.completedFuture(false) : catchUp.get()).thenCompose(isCaughtUp -> {
+            if (!isCaughtUp && (isAll || !nodes.isInformed())) {
+                return sendElsewhere(call);
+            }
+            CompletableFuture<List<Found>> found = isAll
+                    ? CompletableFuture.completedFuture(call.session().topics().stream()
+                            .map(TopicDescription::topic)
+                            .map(Found::of)
+                            .toList())
+                    : Steps.each(
+                            call,
+                            wanted,
+                            each -> resolve(call, each, request.allowAutoTopicCreation() && isCaughtUp),
+                            (each, failure) -> Found.error(each, code(failure, isCaughtUp)));
+            return found.thenCompose(
+                    all -> call.reserve(all.stream().mapToLong(Found::heapBytes).sum())
                             .thenApply(reserved -> response(call, request, all)));
-                });
+        });
     }
 
     /**
@@ -240,6 +242,9 @@ public final class MetadataApis {
             Call call, DescribeClusterRequestData request) {
         if (request.endpointType() != EndpointType.BROKER.id()) {
             throw new MismatchedEndpointTypeException("mq has no separate controllers; use bootstrap.servers");
+        }
+        if (!nodes.isInformed()) {
+            return sendElsewhere(call);
         }
         Brokers brokers = nodes.brokers(call);
         DescribeClusterResponseData response = new DescribeClusterResponseData()

@@ -4,6 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
+import io.mq.core.session.Sessions;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.netty.buffer.ByteBuf;
@@ -11,7 +12,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,10 +46,15 @@ final class Exchange implements Call {
 
     private static final ListenerName LISTENER = new ListenerName("KAFKA");
 
+    /** Clients give up after these errors. They retry after an unknown topic or partition. */
+    private static final Set<Errors> DENIALS = Set.of(
+            Errors.TOPIC_AUTHORIZATION_FAILED, Errors.GROUP_AUTHORIZATION_FAILED, Errors.CLUSTER_AUTHORIZATION_FAILED);
+
     private final Connection connection;
     private final Frame frame;
     private final boolean isPipelined;
     private final ResponseMemory memory;
+    private final int policyRevision;
 
     /** Fails on the worker if the connection closes before the handler has completed. */
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -63,9 +71,13 @@ final class Exchange implements Call {
     /** Confined to the worker. */
     private boolean hasEnded;
 
+    /** Whether the response has one of the {@link #DENIALS}. Confined to the worker. */
+    private boolean hasDenial;
+
     Exchange(Connection connection, Frame frame) {
         this.connection = connection;
         this.frame = frame;
+        this.policyRevision = connection.shared().sessions().policyRevision();
         this.isPipelined = frame.isProduce() && connection.login().isAuthenticated();
         this.memory = new ResponseMemory(connection.shared());
     }
@@ -191,14 +203,12 @@ final class Exchange implements Call {
 
     /** Only Kafka's response classes know where a response keeps its errors. Parsing does not copy records. */
     private void count(ByteBuffer body) {
+        Set<Errors> errors = AbstractResponse.parseResponse(header.apiKey(), new ByteBufferAccessor(body), version())
+                .errorCounts()
+                .keySet();
+        hasDenial = !Collections.disjoint(errors, DENIALS);
         Errors error =
-                AbstractResponse.parseResponse(header.apiKey(), new ByteBufferAccessor(body), version())
-                        .errorCounts()
-                        .keySet()
-                        .stream()
-                        .filter(code -> code != Errors.NONE)
-                        .findFirst()
-                        .orElse(Errors.NONE);
+                errors.stream().filter(code -> code != Errors.NONE).findFirst().orElse(Errors.NONE);
         connection.traffic().served(header.apiKey().name, error.name());
     }
 
@@ -213,7 +223,26 @@ final class Exchange implements Call {
         }
         hasEnded = true;
         frame.release();
-        connection.completed(this);
+        if (hasDenial
+                && closeReason == null
+                && connection.shared().sessions().refusals().mayBeBehind()) {
+            confirmDenial();
+        } else {
+            connection.completed(this);
+        }
+    }
+
+    /** Disconnects instead of responding if the rules may have been stale, because every client retries after that. */
+    private void confirmDenial() {
+        Sessions sessions = connection.shared().sessions();
+        var unused = sessions.refusals().catchUp().whenComplete((done, failure) -> {
+            if (failure != null || sessions.policyRevision() != policyRevision) {
+                response.release();
+                response = null;
+                closeConnection("this node may have lacked the latest access rules");
+            }
+            connection.completed(this);
+        });
     }
 
     /** Runs on the worker when the connection has closed. */

@@ -101,9 +101,11 @@ public class FrontFilter extends HttpFilter {
     /** @throws BrokerException if the request was rejected while it was being received */
     private static Exchange exchangeOf(HttpServletRequest request) {
         Exchange exchange = Exchange.of(request);
-        exchange.refusal().ifPresent(refusal -> {
-            throw refusal;
-        });
+        exchange.refusal()
+                .filter(refusal -> !HttpAuthenticator.isServedAnonymously(request, refusal))
+                .ifPresent(refusal -> {
+                    throw refusal;
+                });
         return exchange;
     }
 

@@ -1,5 +1,6 @@
 package io.mq.web.filter;
 
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.config.RequestOrigin;
 import io.mq.core.error.BrokerException;
@@ -94,9 +95,25 @@ public class HttpAuthenticator {
         if (isProbe(request) && request.getHeader("Authorization") == null) {
             return sessions.ofProbe();
         }
-        Session session = signIn(request);
-        session.requireUser();
-        return session;
+        try {
+            Session session = signIn(request);
+            session.requireUser();
+            return session;
+        } catch (BrokerException e) {
+            if (isServedAnonymously(request, e)) {
+                return sessions.ofProbe();
+            }
+            throw e;
+        }
+    }
+
+    /** A node that cannot check a health probe's credentials answers as if the probe had sent none. */
+    static boolean isServedAnonymously(HttpServletRequest request, BrokerException refusal) {
+        return refusal.reason() == Reason.NOT_LEADER && isProbe(request);
+    }
+
+    public RefusalCheck refusals() {
+        return sessions.refusals();
     }
 
     private ClientInfo client(

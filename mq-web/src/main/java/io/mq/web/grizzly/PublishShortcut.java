@@ -54,6 +54,7 @@ public final class PublishShortcut implements Shortcut {
         return Optional.of(CompletableFuture.completedFuture(request)
                 .thenCompose(head -> authenticator.sessionOf(new GrizzlyRequest(head), workers))
                 .thenCompose(session -> session.publish(plain.get().toRequest(bytes)))
+                .exceptionallyCompose(authenticator.refusals()::fail)
                 .handle(PublishShortcut::reply));
     }
 

@@ -1,7 +1,10 @@
 package io.mq.web.problem;
 
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import jakarta.inject.Inject;
 import jakarta.ws.rs.ProcessingException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Context;
@@ -18,11 +21,15 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /** Maps exceptions to HTTP responses for all resources. */
 public final class ProblemMappers {
 
     private static final Logger LOG = System.getLogger(ProblemMappers.class.getName());
+
+    /** A mapper cannot suspend its request, so it waits on a worker thread. Most of those threads must stay free. */
+    private static final Semaphore WAITING = new Semaphore(8);
 
     private ProblemMappers() {}
 
@@ -30,9 +37,12 @@ public final class ProblemMappers {
     @Provider
     public static final class BrokerErrorMapper implements ExceptionMapper<BrokerException> {
 
+        @Inject
+        private Broker broker;
+
         @Override
         public Response toResponse(BrokerException e) {
-            return problemResponse(e);
+            return problemResponse(confirm(broker.refusals(), e));
         }
     }
 
@@ -79,9 +89,12 @@ public final class ProblemMappers {
     @Provider
     public static final class FallbackMapper implements ExceptionMapper<Throwable> {
 
+        @Inject
+        private Broker broker;
+
         @Override
         public Response toResponse(Throwable e) {
-            return problemResponse(toBrokerException(e));
+            return problemResponse(confirm(broker.refusals(), toBrokerException(e)));
         }
     }
 
@@ -99,6 +112,20 @@ public final class ProblemMappers {
         }
         LOG.log(Level.ERROR, "A request failed unexpectedly", e);
         return BrokerException.of(Reason.INTERNAL, "internal error: " + e);
+    }
+
+    private static BrokerException confirm(RefusalCheck refusals, BrokerException refusal) {
+        if (!refusals.isInDoubt(refusal)) {
+            return refusal;
+        }
+        if (!WAITING.tryAcquire()) {
+            return RefusalCheck.behind();
+        }
+        try {
+            return refusals.confirm(refusal).join();
+        } finally {
+            WAITING.release();
+        }
     }
 
     private static Response problemResponse(BrokerException e) {

@@ -51,7 +51,11 @@ public class ReadBarrier {
             if (!isCaughtUp) {
                 throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
             }
-            return read.get();
+            try {
+                return read.get();
+            } catch (BrokerException e) {
+                throw e.confirmed();
+            }
         });
     }
 

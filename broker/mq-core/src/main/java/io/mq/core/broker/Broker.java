@@ -69,6 +69,7 @@ public final class Broker implements Closeable {
     private final Monitoring monitoring;
     private final Shards shards;
     private final Router router;
+    private final RefusalCheck refusals;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -102,6 +103,7 @@ public final class Broker implements Closeable {
         this.services = services;
         this.monitoring = monitoring;
         this.shards = storage.shards();
+        this.refusals = new RefusalCheck(shards);
         this.router = new Router(shards, shards.catalog().leadership(), services.consumers(), node.membership());
     }
 
@@ -242,6 +244,10 @@ public final class Broker implements Closeable {
 
     public ShardAvailability availability() {
         return shards.availability();
+    }
+
+    public RefusalCheck refusals() {
+        return refusals;
     }
 
     public Router router() {

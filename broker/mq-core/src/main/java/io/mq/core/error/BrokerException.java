@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Thrown when the broker rejects a request or cannot complete it. It carries a stable {@link Reason}, machine-readable
@@ -24,12 +25,28 @@ public final class BrokerException extends RuntimeException {
     private final Map<String, String> metadata;
     private final Duration retryAfter;
 
+    /** Null unless the code that refused knows how to check again. */
+    private final transient BooleanSupplier recheck;
+
+    private final boolean isConfirmed;
+
     private BrokerException(
             Reason reason, String message, Map<String, String> metadata, Duration retryAfter, Throwable cause) {
         super(message, cause, false, cause != null);
         this.reason = Objects.requireNonNull(reason);
         this.metadata = Map.copyOf(metadata);
         this.retryAfter = retryAfter;
+        this.recheck = null;
+        this.isConfirmed = false;
+    }
+
+    private BrokerException(BrokerException original, BooleanSupplier recheck, boolean isConfirmed) {
+        super(original.getMessage(), original.getCause(), false, original.getCause() != null);
+        this.reason = original.reason;
+        this.metadata = original.metadata;
+        this.retryAfter = original.retryAfter;
+        this.recheck = recheck;
+        this.isConfirmed = isConfirmed;
     }
 
     public static BrokerException of(Reason reason, String message) {
@@ -77,6 +94,28 @@ public final class BrokerException extends RuntimeException {
         Map<String, String> offsets =
                 Map.of("offset", Long.toString(fromInclusive), "next_offset", Long.toString(toExclusive));
         return new BrokerException(reason, getMessage(), offsets, retryAfter, getCause());
+    }
+
+    /**
+     * Returns a copy for a refusal that was read from a possibly stale replica.
+     *
+     * @param isOutdated tells, once the replica has caught up, whether the request deserves a retry; must not block
+     */
+    public BrokerException unless(BooleanSupplier isOutdated) {
+        return new BrokerException(this, isOutdated, false);
+    }
+
+    public Optional<BooleanSupplier> recheck() {
+        return Optional.ofNullable(recheck);
+    }
+
+    /** Returns a copy for a refusal that was decided after a read barrier, and needs no other. */
+    public BrokerException confirmed() {
+        return new BrokerException(this, null, true);
+    }
+
+    public boolean isConfirmed() {
+        return isConfirmed;
     }
 
     public Reason reason() {

@@ -109,7 +109,7 @@ public final class Authorizer {
         if (current == null || current.revision != revision || clock.millis() > current.untilMillis) {
             // A concurrent policy change is safe here. The result is cached under the revision that was read above, so
             // the next check would see a newer revision and reload.
-            Caller caller = identity.caller(policy, clock.instant()).orElseThrow(Authorizer::credentialsInvalid);
+            Caller caller = identity.caller(policy, clock.instant()).orElseThrow(this::credentialsInvalid);
             current = new Known(
                     revision,
                     clock.millis() + CACHE_MILLIS,
@@ -121,10 +121,11 @@ public final class Authorizer {
         return current;
     }
 
-    private static BrokerException credentialsInvalid() {
+    private BrokerException credentialsInvalid() {
         return BrokerException.of(
-                Reason.UNAUTHENTICATED,
-                "the password, token or certificate of this call is no longer valid; sign in again");
+                        Reason.UNAUTHENTICATED,
+                        "the password, token or certificate of this call is no longer valid; sign in again")
+                .unless(() -> identity.caller(policy, clock.instant()).isPresent());
     }
 
     Identity identity() {
@@ -301,7 +302,19 @@ public final class Authorizer {
 
     /** @param action describes the denied operation in the error message */
     BrokerException refused(Operation operation, Resource resource, String action) {
-        return refusal(operation.toString(), resource.toString(), action);
+        Known before = known;
+        BrokerException refusal = refusal(operation.toString(), resource.toString(), action);
+        return refusal.reason() == Reason.PERMISSION_DENIED && before != null
+                ? refusal.unless(() -> before.revision != policy.revision() && isGranted(operation, resource))
+                : refusal;
+    }
+
+    private boolean isGranted(Operation operation, Resource resource) {
+        return identity.caller(policy, clock.instant())
+                .map(policy::permissionsOf)
+                .filter(current -> current.allow(operation, resource.kind(), resource.name())
+                        || (operation == Operation.DESCRIBE && current.isVisible(resource.kind(), resource.name())))
+                .isPresent();
     }
 
     /** Creates the error for an action that ownership would otherwise allow. */

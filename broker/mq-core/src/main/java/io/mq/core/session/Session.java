@@ -6,6 +6,7 @@ import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.broker.client.ClientCall;
 import io.mq.core.broker.client.ClientInfo;
 import io.mq.core.broker.fetch.Fetched;
@@ -194,6 +195,10 @@ public final class Session {
         return sessions.isOn()
                 ? Optional.of(ForwardedCaller.encode(authorizer.identity(), trail.address()))
                 : Optional.empty();
+    }
+
+    public RefusalCheck refusals() {
+        return broker.refusals();
     }
 
     /** Requires an authenticated caller, for operations that need no particular permission. */

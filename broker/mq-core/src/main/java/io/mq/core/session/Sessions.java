@@ -7,6 +7,7 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
@@ -94,7 +95,7 @@ public final class Sessions {
         this.policy = broker.accessEntries().policy();
         this.clock = platform.clock();
         this.random = platform.random();
-        this.passwords = new PasswordChecks(policy, externalUsers, platform.nanoClock());
+        this.passwords = new PasswordChecks(policy, externalUsers, broker.refusals(), platform.nanoClock());
         this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
         this.accounts = new Accounts(platform.nanoClock());
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
@@ -115,6 +116,15 @@ public final class Sessions {
 
     public TrustedProxies proxies() {
         return proxies;
+    }
+
+    public RefusalCheck refusals() {
+        return broker.refusals();
+    }
+
+    /** Returns a number that changes whenever this node applies a change of users, tokens or rules. */
+    public int policyRevision() {
+        return policy.revision();
     }
 
     public SignInMetrics metrics() {
@@ -165,10 +175,11 @@ public final class Sessions {
 
     /**
      * Authenticates a caller. The returned future is normally already complete. It completes later if the password is
-     * not in the cache, or if a JWT is signed with an unknown key.
+     * not in the cache, if a JWT is signed with an unknown key, or if this node must catch up before it refuses.
      *
-     * @return a future that fails with {@link Reason#UNAUTHENTICATED} if the credentials are invalid, or with
-     *     {@link Reason#BROKER_BUSY} if the attempt is throttled
+     * @return a future that fails with {@link Reason#UNAUTHENTICATED} if the credentials are invalid, with
+     *     {@link Reason#BROKER_BUSY} if the attempt is throttled, or with {@link Reason#NOT_LEADER} if this node cannot
+     *     tell
      */
     public CompletableFuture<Session> signIn(Credentials credentials) {
         if (!isOn()) {
@@ -178,7 +189,10 @@ public final class Sessions {
         try {
             session = signInAsGiven(credentials);
         } catch (BrokerException e) {
-            session = CompletableFuture.failedFuture(e);
+            // The token, or the user of a forwarded call, may just have been created at another node.
+            session = refusals().isInDoubt(e)
+                    ? refusals().catchUp().thenCompose(done -> signInAfterBarrier(credentials))
+                    : CompletableFuture.failedFuture(e);
         }
         // Complete a separate future, because a dependent stage would wrap each failure in a CompletionException with a
         // costly stack trace.
@@ -228,6 +242,14 @@ public final class Sessions {
             // Throttled attempts are not audited, because an attacker could flood the audit log with them.
             audit.add(new Audit.Event(
                     clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, why.getMessage()));
+        }
+    }
+
+    private CompletableFuture<Session> signInAfterBarrier(Credentials credentials) {
+        try {
+            return signInAsGiven(credentials);
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e.confirmed());
         }
     }
 
@@ -307,10 +329,14 @@ public final class Sessions {
     }
 
     private Identity ofToken(String token) {
-        return policy.tokenByHash(AccessToken.hash(token))
-                .map(found -> Identity.ofToken(found))
-                .filter(this::isValid)
-                .orElseThrow(AuthorizationHeader::unknownToken);
+        String hash = AccessToken.hash(token);
+        return findToken(hash)
+                .orElseThrow(() -> AuthorizationHeader.unknownToken()
+                        .unless(() -> findToken(hash).isPresent()));
+    }
+
+    private Optional<Identity> findToken(String hash) {
+        return policy.tokenByHash(hash).map(Identity::ofToken).filter(this::isValid);
     }
 
     /**

@@ -149,18 +149,20 @@ public final class RestClient {
         }
         for (int retries = 0; ; retries++) {
             Response response = http.send(method, route, body == null ? "" : body.toString(), headers);
-            boolean isBusy = (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || lacksStore(response);
+            boolean isBusy =
+                    (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || isSafeToRepeat(response);
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return response;
             }
         }
     }
 
-    /** Returns whether the node could not read from its object store. Any such request is safe to repeat. */
-    private static boolean lacksStore(Response response) {
+    /** Returns whether the node could not read from its object store, or was too far behind to decide. */
+    private static boolean isSafeToRepeat(Response response) {
         return response.status() == HttpStatus.SC_SERVICE_UNAVAILABLE
                 && Json.parse(response.body())
-                        .filter(problem -> problem.text("reason").equals("STORE_UNAVAILABLE"))
+                        .filter(problem -> problem.text("reason").equals("STORE_UNAVAILABLE")
+                                || problem.object("metadata").text("replica").equals("behind"))
                         .isPresent();
     }
 

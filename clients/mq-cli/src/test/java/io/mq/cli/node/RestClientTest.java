@@ -75,6 +75,19 @@ class RestClientTest extends WithRecordingNode {
     }
 
     @Test
+    void retriesWhileTheNodeIsBehind() {
+        status = 503;
+        responder = request -> {
+            status = 200;
+            return requests.size() == 1 ? "{\"metadata\":{\"replica\":\"behind\"}}" : "{\"messages\":[]}";
+        };
+
+        mq.run("message search orders").ok();
+
+        assertThat(requests.get(1)).isEqualTo(requests.get(0));
+    }
+
+    @Test
     void sendsBasicCredentialsOverTls() {
         describe(secureUrl, "--ca ca.pem --user=zoë --password-file password").ok();
 

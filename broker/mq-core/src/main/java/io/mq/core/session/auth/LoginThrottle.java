@@ -81,10 +81,18 @@ final class LoginThrottle {
         this.nanoClock = nanoClock;
     }
 
+    synchronized boolean isThrottled(String address) {
+        return waitNanos(address) > 0;
+    }
+
+    private long waitNanos(String address) {
+        Failures found = byAddress.get(address);
+        return found == null ? 0 : found.untilNanos - nanoClock.getAsLong();
+    }
+
     /** @throws BrokerException {@link Reason#BROKER_BUSY} if the address is currently throttled */
     synchronized void requireNotThrottled(String address) {
-        Failures failures = byAddress.get(address);
-        long wait = failures == null ? 0 : failures.untilNanos - nanoClock.getAsLong();
+        long wait = waitNanos(address);
         if (wait > 0) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY, "too many wrong passwords came from this address; try again later")

@@ -3,6 +3,7 @@ package io.mq.core.session.auth;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.lang.System.Logger;
@@ -57,7 +58,16 @@ public final class PasswordChecks {
 
     private final AccessPolicy policy;
     private final ExternalUsers externalUsers;
+    private final RefusalCheck refusals;
     private final LoginThrottle loginThrottle;
+
+    /**
+     * Counts the mismatches with a possibly stale replica. A throttled address has its passwords checked only after the
+     * node has caught up. Guessing thus stays slow on a node that is cut off, yet valid passwords that an empty node
+     * did not know delay nobody once it has its data.
+     */
+    private final LoginThrottle staleThrottle;
+
     private final ThreadPoolExecutor checks;
 
     /**
@@ -72,7 +82,10 @@ public final class PasswordChecks {
 
     private record Attempt(String user, CharBuffer password, String address) {}
 
-    public PasswordChecks(AccessPolicy policy, ExternalUsers externalUsers, LongSupplier nanoClock) {
+    public PasswordChecks(
+            AccessPolicy policy, ExternalUsers externalUsers, RefusalCheck refusals, LongSupplier nanoClock) {
+        this.refusals = refusals;
+        this.staleThrottle = new LoginThrottle(nanoClock);
         this.policy = policy;
         this.externalUsers = externalUsers;
         this.loginThrottle = new LoginThrottle(nanoClock);
@@ -87,7 +100,7 @@ public final class PasswordChecks {
 
     /**
      * Verifies a password. The future fails with the same {@link Reason#UNAUTHENTICATED} error for a wrong password and
-     * for an unknown user.
+     * for an unknown user, and in both cases with {@link Reason#NOT_LEADER} if this node cannot catch up.
      *
      * @param address the client's address
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
@@ -103,7 +116,7 @@ public final class PasswordChecks {
                     .retryAfter(BUSY_RETRY);
         }
         CompletableFuture<Identity> check =
-                inProgress.computeIfAbsent(attempt, first -> enqueue(() -> checkNow(user, password, address)));
+                inProgress.computeIfAbsent(attempt, first -> start(user, password, address));
         return check.whenComplete((identity, failure) -> {
             inProgress.remove(attempt, check);
             calls.release();
@@ -147,14 +160,44 @@ public final class PasswordChecks {
         }
     }
 
-    private Identity checkNow(String user, char[] password, String address) {
+    private CompletableFuture<Identity> start(String user, char[] password, String address) {
+        Supplier<Optional<Identity>> lookup = () -> find(user, password);
+        return refusals.mayBeBehind()
+                ? enqueue(() -> checkInReplica(user, address, lookup)).thenCompose(check -> check)
+                : enqueue(() -> checkNow(user, address, lookup));
+    }
+
+    /** Accepts a matching password at once, so that operators can sign in to a node without a quorum. */
+    private CompletableFuture<Identity> checkInReplica(
+            String user, String address, Supplier<Optional<Identity>> lookup) {
+        loginThrottle.requireNotThrottled(address);
+        if (staleThrottle.isThrottled(address)) {
+            return checkAfterBarrier(user, address, lookup);
+        }
+        Optional<User> before = policy.user(user);
+        Optional<Identity> found = lookup.get();
+        if (found.isPresent()) {
+            return CompletableFuture.completedFuture(checkNow(user, address, () -> found));
+        }
+        staleThrottle.failed(address, user);
+        // An identity store may lock accounts, so it must not see one wrong password twice.
+        return checkAfterBarrier(user, address, () -> policy.user(user).equals(before) ? found : lookup.get());
+    }
+
+    private CompletableFuture<Identity> checkAfterBarrier(
+            String user, String address, Supplier<Optional<Identity>> lookup) {
+        return refusals.catchUp().thenCompose(done -> enqueue(() -> checkNow(user, address, lookup)));
+    }
+
+    private Identity checkNow(String user, String address, Supplier<Optional<Identity>> lookup) {
         // Check the throttle again, because other attempts from this address may have failed while this one was queued.
         loginThrottle.requireNotThrottled(address);
-        Identity identity = find(user, password).orElseThrow(() -> {
+        Identity identity = lookup.get().orElseThrow(() -> {
             loginThrottle.failed(address, user);
             return wrong();
         });
         loginThrottle.succeeded(address, user);
+        staleThrottle.succeeded(address, user);
         return identity;
     }
 

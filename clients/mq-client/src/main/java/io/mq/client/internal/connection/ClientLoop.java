@@ -108,6 +108,15 @@ public final class ClientLoop implements Executor {
         return () -> scheduled.cancel(false);
     }
 
+    /** Schedules a task, and runs {@code ifStopped} instead if the event loop stops first. */
+    void after(Duration delay, Runnable task, Runnable ifStopped) {
+        loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(scheduled -> {
+            if (scheduled.isCancelled()) {
+                ifStopped.run();
+            }
+        });
+    }
+
     public Timer every(Duration interval, Runnable task) {
         Future<?> scheduled =
                 loop.scheduleWithFixedDelay(task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);

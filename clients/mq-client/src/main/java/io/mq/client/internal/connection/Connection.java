@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
  * @param bootstrap the bootstrap channel, connected to whichever configured server is reachable
  * @param routes the routes to the leaders of all shards
  * @param route the route that calls made through this connection use
- * @param watch discovers the shard leaders. Discovery starts only when the client opens its first stream, because unary
- *     calls can go to any server, which forwards them to the leader.
+ * @param watch discovers the shard leaders. Discovery starts only when the client opens its first stream or gets
+ *     {@code NOT_LEADER}, because unary calls can go to any server, which forwards them to the leader.
  * @param deadline the timeout for a unary call, and for the first response on a stream
  */
 public record Connection(

@@ -1,6 +1,8 @@
 package io.mq.client.internal.connection;
 
 import io.mq.client.internal.support.Backoff;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.Leader;
 import io.mq.proto.WatchLeaderRequest;
@@ -16,7 +18,7 @@ import java.util.Set;
 
 /**
  * Discovers the shard leaders and follows leader changes, through a {@code WatchLeader} stream to one server. If that
- * server stops responding or is cut off from a leader, the watch moves to the next configured server.
+ * server stops responding, is behind or is cut off from a leader, the watch moves to the next configured server.
  *
  * <p>Confined to the event loop.
  */
@@ -120,6 +122,13 @@ public final class LeaderWatch {
         Watching old = current;
         current = null;
         old.call.cancel("the server does not report the leaders", null);
+        callNextServer();
+    }
+
+    private void callNextServer() {
+        if (isClosed) {
+            return;
+        }
         order.skipFirst();
         routes.reconnectBootstrap();
         call();
@@ -203,7 +212,11 @@ public final class LeaderWatch {
             routes.stopWaiting();
             isUnauthenticated = !hasReceivedUpdate && status.getCode() == Code.UNAUTHENTICATED;
             if (!isClosed && (hasReceivedUpdate || !NON_RETRYABLE_CODES.contains(status.getCode()))) {
-                timer = loop.after(backoff.next(), LeaderWatch.this::call);
+                // A node that is too far behind to check the credentials keeps its connections open.
+                boolean isBehind = Errors.of(status, trailers).reason().equals(Reasons.NOT_LEADER);
+                timer = loop.after(
+                        backoff.next(),
+                        isBehind && order.count() > 1 ? LeaderWatch.this::callNextServer : LeaderWatch.this::call);
             }
         }
     }

@@ -1,20 +1,28 @@
 package io.mq.client.internal.connection;
 
+import io.mq.client.MqException;
 import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
+import io.mq.shaded.io.grpc.CallOptions;
 import io.mq.shaded.io.grpc.ClientCall;
 import io.mq.shaded.io.grpc.ConnectivityState;
+import io.mq.shaded.io.grpc.Context;
 import io.mq.shaded.io.grpc.ManagedChannel;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.stub.ClientCalls;
 import io.mq.shaded.io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Makes unary gRPC calls with the client's deadline. */
 public final class Unary {
 
     /** How long a repeatable call may wait for a former leader. A healthy one responds well within this time. */
     private static final Duration FORMER_LEADER_WAIT = Duration.ofSeconds(1);
+
+    /** About the time that the client needs to move to another node. */
+    private static final Duration BEHIND_RETRY = Duration.ofMillis(200);
 
     private Unary() {}
 
@@ -40,16 +48,49 @@ public final class Unary {
         }
         CompletableFuture<A> response = new CompletableFuture<>();
         connection.resetConnectBackoff();
-        ContextAdapter.startCall(connection.unaryOptions(), response, options -> {
-            ManagedChannel channel = connection.channel();
-            ClientCall<Q, A> call = channel.newCall(method, options);
-            start(call, request, response);
-            if (isRepeatable) {
-                connection.loop().execute(() -> cancelOnReroute(connection, channel, call, response));
-            }
-        });
+        ContextAdapter.startCall(
+                connection.unaryOptions(),
+                response,
+                options -> attempt(connection, method, request, options, isRepeatable, response));
         ClientLoop.clearThreadLocals();
         return response;
+    }
+
+    /** Repeats the call while nodes are too far behind to decide on it. Such a call has had no effect. */
+    private static <Q, A> void attempt(
+            Connection connection,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            CallOptions options,
+            boolean isRepeatable,
+            CompletableFuture<A> response) {
+        ManagedChannel channel = connection.channel();
+        ClientCall<Q, A> call = channel.newCall(method, options);
+        CompletableFuture<A> outcome = new CompletableFuture<>();
+        Runnable retry =
+                Context.current().wrap(() -> attempt(connection, method, request, options, isRepeatable, response));
+        var unused = outcome.whenComplete((value, failure) -> {
+            if (failure == null) {
+                response.complete(value);
+                return;
+            }
+            MqException why = Errors.of(failure);
+            if (why.reason().equals(Reasons.NOT_LEADER)) {
+                // The watch moves the client to a node that is fit to serve it.
+                connection.watch().start();
+            }
+            if (!connection.isClosed()
+                    && "behind".equals(why.metadata().get("replica"))
+                    && options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS) > 2 * BEHIND_RETRY.toNanos()) {
+                connection.loop().after(BEHIND_RETRY, retry, () -> response.completeExceptionally(failure));
+            } else {
+                response.completeExceptionally(failure);
+            }
+        });
+        start(call, request, outcome);
+        if (isRepeatable) {
+            connection.loop().execute(() -> cancelOnReroute(connection, channel, call, outcome));
+        }
     }
 
     /**

@@ -56,5 +56,8 @@ public final class Reasons {
     /** The topic does not exist, or was deleted during the call. */
     public static final String TOPIC_NOT_FOUND = "TOPIC_NOT_FOUND";
 
+    /** The node has no leader to ask, or is behind. The request has not taken effect. */
+    public static final String NOT_LEADER = "NOT_LEADER";
+
     private Reasons() {}
 }
