@@ -160,6 +160,7 @@ public final class PasswordChecks {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The nested future is flattened.
     private CompletableFuture<Identity> start(String user, char[] password, String address) {
         Supplier<Optional<Identity>> lookup = () -> find(user, password);
         return refusals.mayBeBehind()

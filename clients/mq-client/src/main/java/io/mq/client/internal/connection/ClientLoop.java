@@ -110,7 +110,7 @@ public final class ClientLoop implements Executor {
 
     /** Schedules a task, and runs {@code ifStopped} instead if the event loop stops first. */
     void after(Duration delay, Runnable task, Runnable ifStopped) {
-        loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(scheduled -> {
+        var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(scheduled -> {
             if (scheduled.isCancelled()) {
                 ifStopped.run();
             }
