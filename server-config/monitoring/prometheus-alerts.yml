@@ -229,6 +229,13 @@ groups:
           summary: No node leads shard {{ $labels.shard }} of {{ $labels.job }}
           description: A majority of its nodes has to run and reach each other.
 
+      - alert: MqPossibleLoss
+        expr: max by (job) (mq_cluster_possible_losses) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster {{ $labels.job }} may have lost acknowledged messages
+          description: Keep all data directories. GET /health names the node that still has the messages, and their offsets.
+
       - alert: MqReplicaChecksumMismatch
         expr: mq_shard_checksum_mismatch_index > 0
         for: 1m

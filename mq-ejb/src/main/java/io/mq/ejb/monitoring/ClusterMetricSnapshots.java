@@ -24,6 +24,10 @@ final class ClusterMetricSnapshots {
                 "mq_cluster_rolled_back",
                 "1 while this node rejoins after a rollback of its data directory.",
                 cluster.isRolledBack() ? 1 : 0));
+        all.add(StatusCollector.gauge(
+                "mq_cluster_possible_losses",
+                "Reports that a replica has committed entries which others lack.",
+                cluster.possibleLosses()));
         cluster.certificateEnd()
                 .ifPresent(end -> all.add(StatusCollector.gauge(
                         "mq_cluster_certificate_expiry_timestamp_seconds",

@@ -38,7 +38,7 @@ final class ChecksumMonitor {
     private static final int DISPUTE_RETRIES = 12;
 
     private static final String DIVERGED =
-            "the replica of shard %s has diverged: at index %d, its checksum differs from the majority's, so it cannot lead; stop this node, move its data directory aside and restart it to fetch all data from the other nodes";
+            "the replica of shard %s has diverged: at index %d, its checksum differs from the majority's, so it cannot lead; keep its data directory, which may have the only copy of some data, and follow docs/how-to/recover-lost-messages.md";
 
     private static final String DISPUTED =
             "the replicas of shard %s differ: at index %d, this node's checksum differs from that of %s, and no majority agrees on a checksum; start the missing nodes or add a node, and keep all data directories";

@@ -429,9 +429,10 @@ final class ClusterMaintenance {
         return isMember() ? voters.warnings() : List.of();
     }
 
-    ClusterStatistics statistics() {
+    ClusterStatistics statistics(int possibleLosses) {
         return new ClusterStatistics(
                 presentNodes,
+                possibleLosses,
                 isRolledBack(),
                 shards.stream().map(ReplicaMaintenance::statistics).toList(),
                 config.certificates().map(LiveCertificates::expiresAt));

@@ -110,6 +110,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private volatile List<ShardComponents> shardComponents = List.of();
 
     private volatile BrokerStatus status;
+    private volatile LossMonitor losses;
     private volatile Optional<ClientRegistry> clients = Optional.empty();
     private volatile Optional<IdleGroups> idleGroups = Optional.empty();
     private volatile Supplier<NodeReport> report = () -> new NodeReport(Map.of(), Map.of());
@@ -249,6 +250,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         shardComponents = IntStream.range(0, shards.size())
                 .mapToObj(shard -> components(shard, shards.get(shard)))
                 .toList();
+        losses = LossMonitor.open(directory, shardComponents, initialInfo.peerId(), () -> peers);
         requestHandler = new NodeRequestHandler(
                 shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
                 config.replicationFactor(),
@@ -282,6 +284,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 task,
                 System::nanoTime);
         handover = Optional.of(new LeadershipHandover(shardComponents, connected, () -> new Self().setDraining(true)));
+        losses.start(tasks, maintenance::self);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -314,6 +317,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         status = serving;
         report = reporting;
         serving.addTasks(tasks);
+        serving.addProblemSource(losses::problems);
         serving.addWarningSource(maintenance::warnings);
         serving.addProblemSource(maintenance::shardProblems);
         serving.addProblemSource(() -> shardComponents.stream()
@@ -494,6 +498,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
 
         @Override
+        public LossMonitor losses() {
+            return losses;
+        }
+
+        @Override
         public IdleGroups idleGroups() throws IOException {
             return idleGroups.orElseThrow(() -> new IOException("the node is starting"));
         }
@@ -624,7 +633,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public ClusterStatistics statistics() {
         ClusterMaintenance current = maintenance;
-        return current == null ? new ClusterStatistics(0, false, List.of(), Optional.empty()) : current.statistics();
+        return current == null
+                ? new ClusterStatistics(0, 0, false, List.of(), Optional.empty())
+                : current.statistics(losses.problems().size());
     }
 
     @Override
@@ -670,6 +681,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
         ClusterThreads.stop(ticks, STOP_SECONDS);
         if (peers != null) {
             peers.close();
+        }
+        if (losses != null) {
+            losses.close();
         }
         ClusterThreads.stop(snapshots, STOP_SECONDS);
         if (maintenance != null) {

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.ratis.TermSpan;
 import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.message.PartitionId;
 import java.io.ByteArrayInputStream;
@@ -10,7 +11,11 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** A request from one node to another. It is encoded as a type byte followed by the request's fields. */
 sealed interface NodeRequest {
@@ -271,6 +276,43 @@ sealed interface NodeRequest {
         }
     }
 
+    /**
+     * Sends the latest committed terms of each shard. The response is a {@link HistoryComparison}. Versions before 0.6.0
+     * respond with an error.
+     */
+    record CompareHistories(Map<String, List<TermSpan>> spans) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(30);
+            out.writeInt(spans.size());
+            for (Map.Entry<String, List<TermSpan>> shard : spans.entrySet()) {
+                byte[] encoded = TermSpan.encode(shard.getValue());
+                out.writeUTF(shard.getKey());
+                out.writeInt(encoded.length);
+                out.write(encoded);
+            }
+        }
+
+        private static CompareHistories read(DataInputStream in) throws IOException {
+            Map<String, List<TermSpan>> spans = new TreeMap<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                spans.put(in.readUTF(), TermSpan.decode(ByteBuffer.wrap(in.readNBytes(in.readInt()))));
+            }
+            return new CompareHistories(spans);
+        }
+    }
+
+    /** Requests the append times of messages. {@link LostOffsets} defines the probes and the response. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
+    record ProbeOffsets(String shard, byte[] probes) implements NodeRequest {
+        @Override
+        public void writeTo(DataOutput out) throws IOException {
+            out.writeByte(31);
+            out.writeUTF(shard);
+            out.write(probes);
+        }
+    }
+
     void writeTo(DataOutput out) throws IOException;
 
     default byte[] encoded() {
@@ -310,6 +352,8 @@ sealed interface NodeRequest {
             case 20 -> new AskTime();
             case 21 -> new PruneGroups(PruneRequest.decode(in.readAllBytes()));
             case 27 -> new ExchangeMark(in.readUTF(), in.readUTF(), in.readAllBytes());
+            case 30 -> CompareHistories.read(in);
+            case 31 -> new ProbeOffsets(in.readUTF(), in.readAllBytes());
             default -> throw new IOException("unknown request type %d; upgrade this node".formatted(kind));
         };
     }

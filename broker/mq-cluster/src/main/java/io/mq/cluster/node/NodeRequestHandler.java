@@ -48,6 +48,8 @@ final class NodeRequestHandler {
 
         NodeReport report();
 
+        LossMonitor losses();
+
         ClientRegistry clients() throws IOException;
 
         IdleGroups idleGroups() throws IOException;
@@ -87,6 +89,10 @@ final class NodeRequestHandler {
         } else if (request instanceof NodeRequest.AskChecksums ask) {
             return ChecksumMonitor.encode(
                     components(ask.shard()).data().state().checksum().samples());
+        } else if (request instanceof NodeRequest.CompareHistories compare) {
+            return node.losses().answer(compare);
+        } else if (request instanceof NodeRequest.ProbeOffsets probe) {
+            return LostOffsets.answer(components(probe.shard()).data().state(), probe.probes());
         } else if (request instanceof NodeRequest.OpenSnapshot open) {
             return components(open.shard()).snapshotServer().serve().encoded();
         } else if (request instanceof NodeRequest.ReadSnapshot read) {

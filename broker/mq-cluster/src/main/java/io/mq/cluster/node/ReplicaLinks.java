@@ -57,6 +57,11 @@ final class ReplicaLinks implements ShardEvents, ProposalRoute {
     }
 
     @Override
+    public boolean isFrozen() {
+        return components.get().data().isFrozen();
+    }
+
+    @Override
     public CatchUpLimits catchUpLimits(long usableBytes) {
         return components.get().data().catchUpLimits(usableBytes);
     }

@@ -164,6 +164,14 @@ final class ReplicaMaintenance {
     Optional<ShardStatus> step(
             NodeInfo self, List<NodeInfo> members, List<Sample> others, FsyncLatency disk, boolean mayJoin)
             throws IOException {
+        if (components.data().isFrozen()) {
+            if (components.replica().isOpen()) {
+                components.replica().suspend();
+            }
+            // The majority's term may be lower than this replica's.
+            term = -1;
+            return closed(LossMonitor.FROZEN, reportedLeader(members, others));
+        }
         if (fullDisk.step()) {
             isUpToDate = false;
             return closed(FullDiskRecovery.PROBLEM, reportedLeader(members, others));

@@ -58,7 +58,7 @@ final class ReplicaSegments implements SegmentCopy.Replicas {
     }
 
     private static byte[] answer(ShardComponents shard, PartitionId id, Read read) throws IOException {
-        if (shard.checksums().whyDiverged().isPresent()) {
+        if (shard.checksums().whyDiverged().isPresent() || shard.data().isFrozen()) {
             throw new IOException("its replica has diverged");
         }
         byte[] bytes = new byte[RESPONSE_BYTES_MAX];

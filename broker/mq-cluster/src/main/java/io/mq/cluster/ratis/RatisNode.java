@@ -123,6 +123,7 @@ public final class RatisNode implements Closeable {
                     route.filter(ProposalRoute::forwardsPublishes).isPresent(),
                     metadataDisk,
                     terms,
+                    new HistoryStamps(new CommittedHistory()),
                     contents,
                     new CheckpointPosition(position)));
             RatisLog log = new RatisLog(this, shard, machine, sent, route);

@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratisfixes.AppendSequencer;
+import io.mq.cluster.ratisfixes.HistoryGuard;
 import io.mq.cluster.ratisfixes.LargeContents;
 import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.cluster.ratisfixes.ReplicationHooks;
@@ -50,7 +51,7 @@ import org.apache.ratis.util.LifeCycle;
  * position to Ratis.
  */
 final class ReplicaStateMachine extends BaseStateMachine
-        implements ReplicationHooks, LargeContents.Owner, Payloads.StoragePolicy {
+        implements ReplicationHooks, HistoryGuard.Owner, LargeContents.Owner, Payloads.StoragePolicy {
 
     /**
      * The collaborators and settings that stay the same when the Raft log is reopened.
@@ -60,6 +61,7 @@ final class ReplicaStateMachine extends BaseStateMachine
      * @param followersAwaitCommits whether clients connected to followers may be waiting for commits
      * @param metadataDisk writes the {@link MetadataFiles}
      * @param termsFile the file of the {@link TermHistory}
+     * @param stamps compares the replica's committed history with its leader's
      * @param contents the contents of the log's entries
      * @param checkpoint the position of the replica's newest checkpoint
      */
@@ -70,6 +72,7 @@ final class ReplicaStateMachine extends BaseStateMachine
             boolean followersAwaitCommits,
             Disk metadataDisk,
             Path termsFile,
+            HistoryStamps stamps,
             EntryContents contents,
             CheckpointPosition checkpoint) {}
 
@@ -145,6 +148,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         new LogFiles(new NioDisk()).fitToCheckpoint(current, checkpoint.durable());
         TermIndex held = checkpoint.resumeAfter(getLastAppliedTermIndex());
         setLastAppliedTermIndex(held);
+        context.stamps.history().applied(held.getTerm(), held.getIndex());
         metadata = MetadataFiles.open(context.metadataDisk, storage, context.termsFile, held, this::onMetadataFailure);
     }
 
@@ -220,6 +224,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
         apply(position, transaction);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        context.stamps.history().applied(entry.getTerm(), entry.getIndex());
         metadata.recordTerm(position.term(), position.index());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
@@ -285,7 +290,12 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public boolean isTakingRequests() {
-        return isOpened && !isClosing && !isOutOfSpace;
+        return isOpened && !isClosing && !isOutOfSpace && !context.events.isFrozen();
+    }
+
+    @Override
+    public HistoryStamps historyGuard() {
+        return context.stamps;
     }
 
     @Override
@@ -355,6 +365,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
+        context.stamps.history().applied(term, index);
         metadata.recordTerm(term, index);
     }
 
@@ -537,7 +548,9 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void reinitialize() {
-        setLastAppliedTermIndex(checkpoint.resumeAfter(CheckpointPosition.NONE));
+        TermIndex installed = checkpoint.resumeAfter(CheckpointPosition.NONE);
+        setLastAppliedTermIndex(installed);
+        context.stamps.history().applied(installed.getTerm(), installed.getIndex());
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }

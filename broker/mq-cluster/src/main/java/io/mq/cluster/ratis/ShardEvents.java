@@ -32,6 +32,11 @@ public interface ShardEvents {
         return true;
     }
 
+    /** Returns whether the replica must keep its files as they are, and therefore accept no request. */
+    default boolean isFrozen() {
+        return false;
+    }
+
     /** Returns how large the log may grow for absent replicas, given the disk's free space. */
     default CatchUpLimits catchUpLimits(long usableBytes) {
         return CatchUpLimits.NONE;

@@ -272,6 +272,26 @@ public final class ShardReplica {
                         .anyMatch(each -> each.getCommitIndex() - info.getLastAppliedIndex() <= LAG_ENTRIES_MAX);
     }
 
+    public CommittedHistory history() {
+        return node.log(shard).stateMachine().historyGuard().history();
+    }
+
+    /**
+     * Has Ratis apply the entries that were committed before a restart, for which it would wait for a leader. Returns
+     * false while some remain to be applied.
+     */
+    public boolean tryApplyHistory() throws IOException {
+        if (!exists() || !isOpen()) {
+            return true;
+        }
+        Division division = division();
+        LogEnd end = history().end();
+        if (division.getRaftLog().contains(TermIndex.valueOf(end.term(), end.index()))) {
+            division.getRaftLog().updateCommitIndex(end.index(), end.term(), false);
+        }
+        return division.getInfo().getLastAppliedIndex() >= division.getRaftLog().getLastCommittedIndex();
+    }
+
     /** The last entries that a replica has applied, knows to be committed, has fsynced and has accepted. */
     public record Progress(long appliedIndex, long commitIndex, long flushIndex, long lastIndex) {}
 

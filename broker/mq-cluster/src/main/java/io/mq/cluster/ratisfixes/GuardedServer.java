@@ -53,6 +53,9 @@ public final class GuardedServer {
         if (!hooks.isTakingRequests()) {
             throw new IOException("the log of replica %s is not open".formatted(server.getId()));
         }
+        if (hooks instanceof HistoryGuard.Owner owner) {
+            owner.historyGuard().check(request);
+        }
         if (request instanceof AppendEntriesRequestProto sent
                 && method.getName().equals("appendEntriesAsync")) {
             return append(server, replica, hooks.appends(), sent);

@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around three
+ * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around four
  * problems in Ratis 3.2.2:
  *
  * <ul>
@@ -32,6 +32,8 @@ import org.apache.ratis.util.AwaitForSignal;
  *   <li>Ratis keeps reading the log for an unresponsive follower. If a new replica at the same address rejects the
  *     requests, Ratis loads the whole log into memory repeatedly. This class sends only heartbeats until the follower
  *     replies.
+ *   <li>Ratis never lowers a follower's match index, so a follower whose log was rolled back would stay behind until
+ *     the next election. This class believes the follower.
  * </ul>
  */
 final class RetryingAppender extends GrpcLogAppender {
@@ -114,6 +116,9 @@ final class RetryingAppender extends GrpcLogAppender {
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable));
+        if (getServer().getStateMachine() instanceof HistoryGuard.Owner owner) {
+            request = owner.historyGuard().stamp(request);
+        }
         if (hasRequestedSnapshot) {
             // Pause only after building the request, because this node may no longer lead the current term afterwards.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, getHeartbeatWaitTimeMs())));
@@ -138,6 +143,13 @@ final class RetryingAppender extends GrpcLogAppender {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean isHeartbeat)
             throws RaftLogIOException {
+        AppendEntriesRequestProto request = nextRequest(callId, isHeartbeat);
+        return request != null && getServer().getStateMachine() instanceof HistoryGuard.Owner owner
+                ? owner.historyGuard().stamp(request)
+                : request;
+    }
+
+    private AppendEntriesRequestProto nextRequest(long callId, boolean isHeartbeat) throws RaftLogIOException {
         chunks.rewindToPartialEntry();
         long committed = getRaftLog().getLastCommittedIndex();
         boolean isAppending = hasPendingDataRequests();
@@ -235,6 +247,20 @@ final class RetryingAppender extends GrpcLogAppender {
         if (committed < follower.getNextIndex() && follower.updateMatchIndex(committed)) {
             getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
+    }
+
+    /**
+     * Lowers the match index if the follower lacks entries that it has acknowledged. Ratis would resume after the match
+     * index whenever a heartbeat is rejected, which is all that happens in an idle shard or during a snapshot fetch. If
+     * the reply is merely late, some entries are sent twice.
+     */
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+        if (replyNextIndex <= getFollower().getMatchIndex()) {
+            // No other method can lower the match index.
+            getFollower().setSnapshotIndex(replyNextIndex - 1);
+        }
+        return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
     }
 
     /** Rewinds the follower's next index if replies were lost. The follower ignores entries that it already has. */

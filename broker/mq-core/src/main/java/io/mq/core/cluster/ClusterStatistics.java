@@ -11,10 +11,15 @@ import java.util.Optional;
  *
  * @param presentNodes the number of reachable nodes, including this one
  * @param isRolledBack whether this node runs on an older copy of its data, and has not rejoined yet
+ * @param possibleLosses the number of reports that a replica has committed entries which others lack
  * @param certificateEnd the expiry time of the certificate that this node presents to other nodes; empty without TLS
  */
 public record ClusterStatistics(
-        int presentNodes, boolean isRolledBack, List<Shard> shards, Optional<Instant> certificateEnd) {
+        int presentNodes,
+        int possibleLosses,
+        boolean isRolledBack,
+        List<Shard> shards,
+        Optional<Instant> certificateEnd) {
 
     /**
      * The metrics of this node's replica of a shard. All counts are since this node's startup.

@@ -49,7 +49,7 @@ record CleanerContext(
         return shard.state()
                 .catalog()
                 .find(partition.topicId())
-                .filter(topic -> topic.config().isCompacted())
+                .filter(topic -> topic.config().isCompacted() && !shard.data().isFrozen())
                 .flatMap(topic -> shard.state()
                         .logs()
                         .find(partition)

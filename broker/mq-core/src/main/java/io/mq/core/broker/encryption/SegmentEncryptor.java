@@ -88,6 +88,9 @@ final class SegmentEncryptor {
     private List<Target> targets() {
         List<Target> targets = new ArrayList<>();
         for (Shard shard : shards.all()) {
+            if (shard.data().isFrozen()) {
+                continue;
+            }
             if (shard.state().keys().masterKeyId().isPresent()) {
                 for (Topic topic : shard.state().catalog().topics()) {
                     topic.logs()

@@ -145,6 +145,10 @@ public final class SegmentRepairer implements CopySearch {
 
     private boolean tryRepair(SegmentName name, DamagedSegment damaged) throws IOException {
         Shard shard = shards.of(name.topic(), name.log().main().partition());
+        if (shard.data().isFrozen()) {
+            damaged.unresolved("other copies may have different messages at these offsets", false);
+            return false;
+        }
         BatchEncryption encryption = new LogEncryption(keyring, shard.state().keys(), name.log());
         boolean wasIncomplete = damaged.missingBytes() > 0;
         new SegmentRepair(damaged, encryption).survey();

@@ -58,6 +58,7 @@ public final class ShardData implements Closeable {
     private final RecoverySummary recovery;
     private final Keyring keyring;
     private final AtomicBoolean needsReserve = new AtomicBoolean();
+    private volatile boolean isFrozen;
     private volatile EarlyEviction earlyEviction = (rows, isNeeded) -> {};
 
     /** Frees the local copies of segments that an incoming Raft snapshot shows as tiered. */
@@ -232,6 +233,18 @@ public final class ShardData implements Closeable {
     /** Returns whether {@link #requestReserve} was called since the last call of this method. */
     public boolean takeReserveRequest() {
         return needsReserve.getAndSet(false);
+    }
+
+    /**
+     * Stops the background tasks that change segment files, because this replica may have the only copy of messages
+     * that its cluster has lost. Thread-safe.
+     */
+    public void freeze() {
+        isFrozen = true;
+    }
+
+    public boolean isFrozen() {
+        return isFrozen;
     }
 
     public EarlyEviction earlyEviction() {

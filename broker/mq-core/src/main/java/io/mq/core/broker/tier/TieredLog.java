@@ -16,6 +16,9 @@ record TieredLog(Shard shard, Topic topic, PartitionId id, SegmentLog log) {
     static List<TieredLog> all(Shards shards) {
         List<TieredLog> all = new ArrayList<>();
         for (Shard shard : shards.all()) {
+            if (shard.data().isFrozen()) {
+                continue;
+            }
             for (Topic topic : shard.state().catalog().topics()) {
                 for (int i = 0; isTiered(topic) && i < topic.partitions(); i++) {
                     PartitionId id = topic.partition(i);
