@@ -36,7 +36,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p><b>Batching.</b> A message is sent immediately if its partition has no batch in flight. Otherwise it is added to
  * the next batch, which is sent when it is full or the earlier batches have completed. Messages without a key go to the
- * partitions in turn: one message at a time under light load, and up to a batch at a time under heavy load.
+ * partitions in turn: one message at a time under light load, and up to a batch at a time under heavy load. They skip
+ * the partitions of a shard that cannot commit.
  *
  * <p><b>Durability.</b> {@link Published#durability} reports how durably an acknowledged message is stored.
  *
@@ -83,13 +84,15 @@ public final class Producer implements AutoCloseable {
         this.budget = budget;
         this.pipelines = pipelines;
         this.keyless = new KeylessPartitioner(
-                budget::reservedBytes, () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES);
+                budget::reservedBytes,
+                () -> pipelines.batchBytesMax() - RecordBatch.HEADER_BYTES,
+                pipelines::acceptsKeyless);
         this.scheduled = scheduled;
         this.tracing = tracing;
         this.onClose = onClose;
     }
 
-    /** Creates a producer, and blocks until its first stream has opened and reported the number of partitions. */
+    /** Creates a producer, and blocks until the streams to the available shards have opened. */
     static Producer open(ProducerConfig config, Connection connection, Tracing tracing, Runnable onClose) {
         long id = config.idempotent() ? config.producerId().orElseGet(() -> randomId(connection)) : 0;
         BufferBudget budget = new BufferBudget(config.bufferBytesMax());
@@ -170,6 +173,9 @@ public final class Producer implements AutoCloseable {
         DeduplicationId id = message.deduplicationId();
         int cost = size + overheadBytes + (id == null ? 0 : id.heapBytes());
         reserveMemory(cost);
+        if (id == null && record.key().isEmpty()) {
+            pipelines.assignedKeyless(sender, cost);
+        }
         boolean wake;
         try {
             wake = sender.queue().append(record, id, size, pipelines.batchBytesMax(), cost, callback);

@@ -339,6 +339,13 @@ final class ConsumerGroup {
         member.subscription().assign(opener.opening(topic, topic.partition(partition), name, counted, generation));
     }
 
+    /** Tries again to store an assignment, unless it was withdrawn meanwhile. */
+    void retryAssignment(Grant grant) {
+        if (grant.equals(granting.get(grant.partition()))) {
+            guard.assign(this, grant, generations.getOrDefault(grant.partition(), 0L));
+        }
+    }
+
     /** Ends a member whose assignment could not be stored. The member must join again. */
     void assignmentFailed(Grant grant, BrokerException reason) {
         if (grant.equals(granting.get(grant.partition()))) {

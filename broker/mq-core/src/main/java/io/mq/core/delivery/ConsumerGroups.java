@@ -23,6 +23,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +35,9 @@ import java.util.stream.Collectors;
  * <p>Thread-safe. A single lock is enough, because membership changes are rare and no code blocks while holding it.
  */
 final class ConsumerGroups implements ConsumerGroup.Guard {
+
+    private static final Executor AFTER_RETRY_DELAY =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private record Key(String group, int topicId) {}
 
@@ -181,9 +187,16 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
     private synchronized void assigned(ConsumerGroup group, Grant grant, Long generation, Throwable failure) {
         if (failure == null) {
             group.granted(grant, generation);
+        } else if (assigner.isUnavailable(group.topic(), grant.partition())) {
+            // Ending the member would also stop its partitions in the other shards.
+            AFTER_RETRY_DELAY.execute(() -> retryAssignment(group, grant));
         } else {
             group.assignmentFailed(grant, refusal("the assignment of partition " + grant.partition(), failure));
         }
+    }
+
+    private synchronized void retryAssignment(ConsumerGroup group, Grant grant) {
+        group.retryAssignment(grant);
     }
 
     @Override

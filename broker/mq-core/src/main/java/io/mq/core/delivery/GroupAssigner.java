@@ -20,4 +20,9 @@ public interface GroupAssigner {
      * @return the new generation, which is greater than all earlier ones; fails if it could not be committed
      */
     CompletableFuture<Long> assign(String group, Topic topic, int partition, long after);
+
+    /** Returns whether the partition's shard cannot commit, while another shard can. */
+    default boolean isUnavailable(Topic topic, int partition) {
+        return false;
+    }
 }

@@ -45,6 +45,11 @@ public final class PartitionAssigner implements GroupAssigner {
                 failure -> isFor(Reason.OUTCOME_UNKNOWN, failure) || isFor(Reason.TRANSACTION_UNDECIDED, failure));
     }
 
+    @Override
+    public boolean isUnavailable(Topic topic, int partition) {
+        return shards.availability().avoided().contains(topic.shardOf(partition));
+    }
+
     /**
      * Chooses the next generation when the disk is too full to journal the assignment, so that consumers keep running.
      * The shard does not learn of this generation, so only the coordinator can reject commits from the partition's

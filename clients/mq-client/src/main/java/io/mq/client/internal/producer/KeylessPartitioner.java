@@ -2,6 +2,7 @@ package io.mq.client.internal.producer;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -25,18 +26,27 @@ public final class KeylessPartitioner {
 
     private final LongSupplier unconfirmedBytes;
     private final IntSupplier batchBytesMax;
+    private final IntPredicate isAvailable;
 
     private final AtomicInteger turn = new AtomicInteger(-1);
     private final AtomicLong bytesLeftOfTurn = new AtomicLong();
+
+    /** The partition of this turn. Unlike {@link #turn}, it never points at a partition that is being skipped. */
+    private volatile int current;
+
+    /** Whether no partition was available when this turn began. */
+    private volatile boolean isLastResort;
 
     /**
      * Creates a partitioner for one producer.
      *
      * @param batchBytesMax supplies the maximum total size of the messages in a batch
+     * @param isAvailable tests a partition. One that fails is skipped, unless all do.
      */
-    public KeylessPartitioner(LongSupplier unconfirmedBytes, IntSupplier batchBytesMax) {
+    public KeylessPartitioner(LongSupplier unconfirmedBytes, IntSupplier batchBytesMax, IntPredicate isAvailable) {
         this.unconfirmedBytes = unconfirmedBytes;
         this.batchBytesMax = batchBytesMax;
+        this.isAvailable = isAvailable;
     }
 
     /**
@@ -48,11 +58,26 @@ public final class KeylessPartitioner {
         if (partitions == 1) {
             return 0;
         }
-        if (bytesLeftOfTurn.addAndGet(-bytes) >= 0) {
-            return Math.floorMod(turn.get(), partitions);
+        int ofTurn = current % partitions;
+        if (bytesLeftOfTurn.addAndGet(-bytes) >= 0 && (isLastResort || isAvailable.test(ofTurn))) {
+            return ofTurn;
         }
         long turnBytes = Math.min(unconfirmedBytes.getAsLong() / TURNS_UNCONFIRMED, batchBytesMax.getAsInt());
         bytesLeftOfTurn.set(turnBytes - bytes);
-        return Math.floorMod(turn.incrementAndGet(), partitions);
+        int first = Math.floorMod(turn.incrementAndGet(), partitions);
+        for (int skipped = 0; skipped < partitions; skipped++) {
+            int partition = (first + skipped) % partitions;
+            if (isAvailable.test(partition)) {
+                current = partition;
+                isLastResort = false;
+                if (skipped > 0) {
+                    turn.addAndGet(skipped);
+                }
+                return partition;
+            }
+        }
+        current = first;
+        isLastResort = true;
+        return first;
     }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * round-robin, within the server's flow control window.
  *
  * <p>Confined to the event loop, except for {@link #start}, {@link #wake}, {@link #flush}, {@link #senders} and
- * {@link #batchBytesMax}.
+ * the methods for messages without a key.
  */
 final class PublishPipeline implements PublishSession.Owner {
 
@@ -43,6 +43,7 @@ final class PublishPipeline implements PublishSession.Owner {
     private final Owner owner;
     private final ProducerConfig config;
     private final long producerId;
+    private final int shard;
     private final Connection connection;
     private final BufferBudget budget;
     private final BuilderPool builders;
@@ -53,6 +54,7 @@ final class PublishPipeline implements PublishSession.Owner {
             new SuspensionDetector(System.currentTimeMillis(), System.nanoTime());
     private final ReadySenders readyQueue = new ReadySenders();
     private final FramesInFlight frames = new FramesInFlight();
+    private final ShardProgress progress = new ShardProgress(System::nanoTime);
 
     /** The backoff for resending a failed frame on the same stream. */
     private final Backoff retry;
@@ -60,7 +62,6 @@ final class PublishPipeline implements PublishSession.Owner {
     /** The senders, indexed by partition. The array is replaced when the topic gains partitions. */
     private volatile PartitionSender[] senders = {};
 
-    private volatile int batchBytesMax;
     private int epoch;
     private ClientLoop.Timer expiry = () -> {};
     private boolean closed;
@@ -83,6 +84,7 @@ final class PublishPipeline implements PublishSession.Owner {
         this.owner = owner;
         this.config = config;
         this.producerId = producerId;
+        this.shard = shard;
         this.connection = connection;
         this.budget = budget;
         this.builders = builders;
@@ -114,14 +116,22 @@ final class PublishPipeline implements PublishSession.Owner {
         return senders;
     }
 
-    /** Returns the size at which a batch counts as full. */
-    int batchBytesMax() {
-        return Math.min(batchBytesMax, config.batchBytesMax());
+    boolean isStreaming() {
+        return session.isStreaming();
     }
 
-    /** Returns the size of the largest batch that the server accepts. */
-    int serverBatchBytesMax() {
-        return batchBytesMax;
+    // ---- messages without a key
+
+    boolean isReportedUnavailable() {
+        return connection.routes().unavailableShards().contains(shard);
+    }
+
+    boolean acceptsKeyless(long bytesMax) {
+        return progress.accepts(bytesMax) && !isReportedUnavailable();
+    }
+
+    void assignedKeyless(int bytes) {
+        progress.assigned(bytes);
     }
 
     // ---- streams
@@ -130,7 +140,7 @@ final class PublishPipeline implements PublishSession.Owner {
     public void opened(PublishStreamReady ready) {
         epoch = ready.getProducerEpoch();
         frames.setWindow(ready.getWindowBytes());
-        batchBytesMax = ready.getBatchBytesMax();
+        progress.opened();
         growTo(ready.getPartitions());
         owner.opened(ready);
         // After a long pause of this process, the server may have forgotten that it has stored these batches.
@@ -160,6 +170,7 @@ final class PublishPipeline implements PublishSession.Owner {
     @Override
     public void interrupted() {
         frames.clear();
+        progress.interrupted();
         for (PartitionSender sender : senders) {
             sender.streamBroken();
         }
@@ -212,6 +223,7 @@ final class PublishPipeline implements PublishSession.Owner {
     private void send(PartitionSender sender, PendingBatch batch) {
         RecordBatch records = batch.records();
         sender.sending(batch);
+        progress.sent();
         if (config.idempotent()) {
             records.stampProducer(producerId, epoch, batch.baseSequence);
         }
@@ -252,6 +264,7 @@ final class PublishPipeline implements PublishSession.Owner {
             boolean duplicate) {
         retry.reset();
         sender.stored(batch);
+        progress.advanced(!frames.isEmpty());
         reports.stored(batch, sender.partition(), baseOffset, durability, duplicate);
     }
 
@@ -274,6 +287,7 @@ final class PublishPipeline implements PublishSession.Owner {
             sender.replaceWithParts(batch, List.of(batch.withoutTraceHeaders(builders)), why);
         } else {
             sender.failedPermanently(batch, why);
+            progress.advanced(!frames.isEmpty());
             reports.failed(batch, batch.knownStored ? why.withUnknownOutcome() : why);
         }
     }
@@ -330,6 +344,7 @@ final class PublishPipeline implements PublishSession.Owner {
                                 : Errors.notSent(config.deliveryTimeout()));
             }
             if (!old.isEmpty()) {
+                progress.advanced(!frames.isEmpty());
                 readyQueue.enqueue(sender);
             }
         }
@@ -337,6 +352,7 @@ final class PublishPipeline implements PublishSession.Owner {
     }
 
     private void expire() {
+        progress.checkWait();
         if (failOlderThan(timeoutCutoff()) && session.isStreaming()) {
             session.restart("timed out waiting for the result of a frame");
         } else {

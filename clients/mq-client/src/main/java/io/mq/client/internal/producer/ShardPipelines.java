@@ -5,6 +5,8 @@ import io.mq.client.ProducerConfig;
 import io.mq.client.internal.connection.Connection;
 import io.mq.proto.PublishStreamReady;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * shard 0 always exists, because the producer needs a first stream to learn which shard holds each partition.
  *
  * <p>Confined to the event loop, except for {@link #start}, {@link #senders}, {@link #wake}, {@link #flush} and the
- * size getters.
+ * other methods that are marked as thread-safe.
  */
 public final class ShardPipelines implements PublishPipeline.Owner {
 
@@ -24,6 +26,9 @@ public final class ShardPipelines implements PublishPipeline.Owner {
      * per-shard producer ids.
      */
     private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
+
+    /** How long shard 0 may take to open the first stream, before the producer turns to the other shards. */
+    private static final Duration FIRST_STREAM_WAIT = Duration.ofMillis(500);
 
     private final ProducerConfig config;
     private final long producerId;
@@ -38,13 +43,23 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     /** The pipelines by shard number. */
     private final Map<Integer, PublishPipeline> pipelines = new TreeMap<>();
 
-    private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], List.of());
+    private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], List.of(), 0);
+    private volatile int serverBatchBytesMax;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
     private boolean isClosed;
 
-    /** An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines. */
+    /**
+     * An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines.
+     *
+     * @param shards the number of shards that hold partitions
+     */
     @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
     private record Layout(
-            PartitionSender[] senders, PublishPipeline[] pipelineByPartition, List<PublishPipeline> pipelines) {}
+            PartitionSender[] senders,
+            PublishPipeline[] pipelineByPartition,
+            List<PublishPipeline> pipelines,
+            long shards) {}
 
     public ShardPipelines(
             ProducerConfig config, long producerId, Connection connection, BufferBudget budget, BuilderPool builders) {
@@ -79,9 +94,47 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         return z == 0 ? GOLDEN : z;
     }
 
-    /** Opens the first stream. The returned future fails if no stream opens within the deadline. */
+    /** Opens the streams. The returned future fails if no stream opens within the deadline. */
     public CompletableFuture<Void> start() {
-        return first.start();
+        var unused = first.start().exceptionally(failure -> {
+            if (!isAnyStreaming()) {
+                started.completeExceptionally(failure);
+            }
+            return null;
+        });
+        connection.loop().execute(() -> whileStarting(FIRST_STREAM_WAIT, this::lookUpLayout));
+        return started;
+    }
+
+    private void whileStarting(Duration delay, Runnable task) {
+        var timer = connection.loop().after(delay, task);
+        var unused = started.whenComplete((done, failure) -> timer.cancel());
+    }
+
+    private void lookUpLayout() {
+        if (!connection.routes().hasIndependentShards()) {
+            whileStarting(FIRST_STREAM_WAIT, this::lookUpLayout);
+        } else if (layout.shards == 0) {
+            LayoutLookup lookup = new LayoutLookup(config.topic(), connection, this);
+            lookup.start();
+            var unused = started.whenComplete((done, failure) -> lookup.close());
+        }
+    }
+
+    private boolean isAnyStreaming() {
+        return pipelines.values().stream().anyMatch(PublishPipeline::isStreaming);
+    }
+
+    /** Waits briefly for the remaining streams, because a first burst would otherwise go to only one shard. */
+    private void finishStart() {
+        if (pipelines.values().stream().allMatch(each -> each.isStreaming() || each.isReportedUnavailable())) {
+            started.complete(null);
+        } else {
+            whileStarting(
+                    Collections.min(List.of(
+                            ShardProgress.WAIT_MAX, connection.deadline().dividedBy(2))),
+                    () -> started.complete(null));
+        }
     }
 
     // ---- streams
@@ -105,7 +158,12 @@ public final class ShardPipelines implements PublishPipeline.Owner {
             pipelineByPartition[partition] = target;
             senders[partition] = target.senders()[partition];
         }
-        layout = new Layout(senders, pipelineByPartition, List.copyOf(pipelines.values()));
+        serverBatchBytesMax = ready.getBatchBytesMax();
+        long shards = Arrays.stream(pipelineByPartition).distinct().count();
+        layout = new Layout(senders, pipelineByPartition, List.copyOf(pipelines.values()), shards);
+        if (!started.isDone() && isAnyStreaming()) {
+            finishStart();
+        }
     }
 
     @Override
@@ -125,14 +183,29 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         layout.pipelineByPartition[sender.partition()].wake(sender);
     }
 
+    /** Returns whether the partition's shard is available, and within its share of the buffer. */
+    public boolean acceptsKeyless(int partition) {
+        Layout current = layout;
+        return current.shards == 1
+                || current.pipelineByPartition[partition].acceptsKeyless(budget.bytesMax() / current.shards);
+    }
+
+    /** Charges a message without a key to its shard's share of the buffer. Must precede the append. */
+    public void assignedKeyless(PartitionSender sender, int bytes) {
+        Layout current = layout;
+        if (current.shards > 1) {
+            current.pipelineByPartition[sender.partition()].assignedKeyless(bytes);
+        }
+    }
+
     /** Returns the size at which a batch counts as full. */
     public int batchBytesMax() {
-        return first.batchBytesMax();
+        return Math.min(serverBatchBytesMax, config.batchBytesMax());
     }
 
     /** Returns the size of the largest batch that the server accepts. */
     public int serverBatchBytesMax() {
-        return first.serverBatchBytesMax();
+        return serverBatchBytesMax;
     }
 
     /** Returns whether the calling thread is running one of the producer's callbacks. */
@@ -155,6 +228,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
      */
     void shutDown(MqException why) {
         isClosed = true;
+        started.completeExceptionally(why);
         pipelines.values().forEach(pipeline -> pipeline.shutDown(why));
     }
 

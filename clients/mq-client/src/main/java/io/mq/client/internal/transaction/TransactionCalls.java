@@ -62,6 +62,15 @@ final class TransactionCalls {
                 IDLE.addFirst(id);
                 return;
             } catch (MqException e) {
+
+                String suggested = e.metadata().get("coordinator_shard");
+                if (suggested != null && !isUnknown && !id.hasCoordinatorShard()) {
+                    // This refusal precedes all writes, so no shard has to recognize a retry.
+                    id = id.toBuilder()
+                            .setCoordinatorShard(Integer.parseInt(suggested))
+                            .build();
+                    continue;
+                }
                 boolean isFenced = e.reason().equals(Reasons.TRANSACTION_ROLLED_BACK);
                 isUnknown = !isFenced && (isUnknown || e.isOutcomeUnknown());
                 if ((isFenced || isTransient(e)) && retries.tryPause(e)) {

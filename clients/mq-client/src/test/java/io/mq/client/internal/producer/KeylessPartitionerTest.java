@@ -13,7 +13,25 @@ class KeylessPartitionerTest {
     private static final int BATCH_BYTES = 1_000;
 
     private long unconfirmedBytes;
-    private final KeylessPartitioner partitioner = new KeylessPartitioner(() -> unconfirmedBytes, () -> BATCH_BYTES);
+    private List<Integer> unavailable = List.of();
+    private final KeylessPartitioner partitioner = new KeylessPartitioner(
+            () -> unconfirmedBytes, () -> BATCH_BYTES, partition -> !unavailable.contains(partition));
+
+    @Test
+    void turnEndsWhenItsPartitionBecomesUnavailable() {
+        unconfirmedBytes = 1 << 20;
+        assertThat(choose(2, 3)).containsExactly(0, 0);
+        unavailable = List.of(0);
+        assertThat(choose(2, 3)).containsExactly(1, 1);
+    }
+
+    @Test
+    void skipsUnavailablePartitionsUnlessAllAre() {
+        unavailable = List.of(1);
+        assertThat(choose(4, 3)).containsExactly(0, 2, 0, 2);
+        unavailable = List.of(0, 1, 2);
+        assertThat(choose(3, 3)).containsExactly(0, 1, 2);
+    }
 
     @Test
     void usesRoundRobinUnderLightLoad() {
