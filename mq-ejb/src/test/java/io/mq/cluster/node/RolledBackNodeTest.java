@@ -47,7 +47,7 @@ class RolledBackNodeTest {
         cluster.stop("n2");
         cluster.publish("acknowledged");
         cluster.stopAll();
-        restoreCopy();
+        restore("copy");
         // Leave the comparison to the votes, which may arrive before the nodes have found each other.
         cluster.refuseRequests(NodeRequest.ExchangeMark.class::isInstance);
         AtomicBoolean isFull = new AtomicBoolean(true);
@@ -82,12 +82,17 @@ class RolledBackNodeTest {
         startAndCopy(2);
         cluster.publish("missed");
 
-        rollBack();
+cluster.stop("n3");
+copy("n3", "last");
+restore("copy");
+start("n3");
         awaitRejoined();
         awaitStored("n3", "missed");
 
-        cluster.refuseRequests(NodeRequest.ExchangeMark.class::isInstance);
-        rollBack();
+        // This copy has all marks of its peer id, but the id has been replaced.
+cluster.stop("n3");
+restore("last");
+start("n3");
         awaitRejoined();
         cluster.stop("n2");
         cluster.publish("needs n3");
@@ -96,12 +101,12 @@ class RolledBackNodeTest {
         cluster.stop("n3");
         removeFrom(0);
         removeFrom(1);
-        restoreCopy();
+        restore("copy");
         start("n3");
         awaitProblem("was removed");
     }
 
-    /** Copies the directory of n3, and lets the node run until n2 has stored the proof that the copy is outdated. */
+    /** Copies the directory of n3, and lets the node run until its peers have stored the proof that the copy is outdated. */
     private void startAndCopy(int shards) throws IOException {
         cluster = LocalCluster.withShards(shards, "n1", "n2", "n3");
         NODES.forEach(this::start);
@@ -111,14 +116,14 @@ class RolledBackNodeTest {
         copiedPeerId = peerId("n3");
         copy("n3", "copy");
         start("n3");
-        await().atMost(SOON).until(this::isCopyOutdated);
+        await().atMost(SOON).until(() -> isCopyOutdatedAt("n1") && isCopyOutdatedAt("n2"));
         assertThat(peerId("n3")).as("the peer id after an ordinary restart").isEqualTo(copiedPeerId);
     }
 
-    private boolean isCopyOutdated() throws IOException {
+    private boolean isCopyOutdatedAt(String peer) throws IOException {
         RollbackDetector copy = storedMarks("copy");
         try {
-            copy.compare(copiedPeerId, storedMarks("n2").markOf(copiedPeerId), "n2");
+            copy.compare(copiedPeerId, storedMarks(peer).markOf(copiedPeerId), peer);
             return false;
         } catch (IOException e) {
             return copy.witness().isPresent();
@@ -130,18 +135,9 @@ class RolledBackNodeTest {
         return RollbackDetector.open(new NioDisk(), raft, peerId(node), 0, InstantSource.system());
     }
 
-    private void rollBack() throws IOException {
-        cluster.stop("n3");
-        restoreCopy();
-        // With leaders in place, n3 cannot vote for a node that has not yet heard of its last marks.
-        cluster.leaderId(0);
-        cluster.leaderId(1);
-        start("n3");
-    }
-
-    private void restoreCopy() throws IOException {
+    private void restore(String copy) throws IOException {
         new NioDisk().deleteTree(directory.resolve("n3"));
-        copy("copy", "n3");
+        copy(copy, "n3");
     }
 
     private void copy(String from, String to) throws IOException {
