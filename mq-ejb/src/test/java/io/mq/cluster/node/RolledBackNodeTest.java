@@ -82,17 +82,17 @@ class RolledBackNodeTest {
         startAndCopy(2);
         cluster.publish("missed");
 
-cluster.stop("n3");
-copy("n3", "last");
-restore("copy");
-start("n3");
+        cluster.stop("n3");
+        copy("n3", "last");
+        restore("copy");
+        start("n3");
         awaitRejoined();
         awaitStored("n3", "missed");
 
         // This copy has all marks of its peer id, but the id has been replaced.
-cluster.stop("n3");
-restore("last");
-start("n3");
+        cluster.stop("n3");
+        restore("last");
+        start("n3");
         awaitRejoined();
         cluster.stop("n2");
         cluster.publish("needs n3");

@@ -37,7 +37,9 @@ class RollbackGuardTest {
         candidate.rememberedMark = 1;
 
         assertThatIOException().isThrownBy(() -> askForVote(guarded, VOTE));
-        assertThatIOException().isThrownBy(() -> guarded.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance()).join());
+        assertThatIOException()
+                .isThrownBy(() -> guarded.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance())
+                        .join());
         assertThat(handledRequests).isZero();
     }
 
