@@ -247,6 +247,11 @@ final class ChannelCalls {
                 .forEach(pendingRequest -> pendingRequest.answer().completeExceptionally(unreachableError()));
     }
 
+    /** Fails the requests that await a response. Call this after closing the channel. */
+    void failPending() {
+        pending.values().forEach(each -> each.answer().completeExceptionally(new IOException("this node is stopping")));
+    }
+
     private static IOException unreachableError() {
         return new IOException("the node has become unreachable");
     }

@@ -344,6 +344,7 @@ public final class JGroupsPeers implements Peers {
     @Override
     public void close() {
         channel.close();
+        calls.failPending();
         ClusterThreads.stop(introductions, STOP_SECONDS);
         requestPools.forEach(pool -> ClusterThreads.stop(pool, STOP_SECONDS));
     }

@@ -1,7 +1,5 @@
 package io.mq.cluster.ratis;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.mq.cluster.ratisfixes.VoteFile;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;

@@ -177,6 +177,20 @@ class JGroupsPeersTest {
     }
 
     @Test
+    void closingFailsUnansweredRequests() throws IOException {
+        connectTwo();
+        Peers second = open.get(1);
+        awaitNodes(second, "n0", "n1");
+        CompletableFuture<byte[]> answer =
+                second.ask("n0", "disk".getBytes(StandardCharsets.UTF_8), Duration.ofHours(1));
+
+        open.remove(second);
+        second.close();
+
+        await().atMost(SOON).until(answer::isCompletedExceptionally);
+    }
+
+    @Test
     void announcedNodeInfoReachesOtherNodes() throws IOException {
         Peers first = connectTwo();
         Peers second = open.get(1);
