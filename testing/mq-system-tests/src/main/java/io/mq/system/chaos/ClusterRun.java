@@ -1,5 +1,6 @@
 package io.mq.system.chaos;
 
+import com.google.common.base.Throwables;
 import io.mq.system.chaos.application.Applications;
 import io.mq.system.chaos.campaign.Campaign;
 import io.mq.system.chaos.fault.Fault;
@@ -151,7 +152,12 @@ public final class ClusterRun extends Campaign<ClusterReport> {
             stuck = failure.getMessage();
             return true;
         }
-        return false;
+        if (roundsCompleted() == 0 || failure instanceof InterruptedException) {
+            return false;
+        }
+        // The completed rounds are still worth a report.
+        findings.outage("the run ended early: " + Throwables.getStackTraceAsString(failure));
+        return true;
     }
 
     @Override

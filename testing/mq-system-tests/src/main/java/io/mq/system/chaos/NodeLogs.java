@@ -16,7 +16,7 @@ final class NodeLogs {
     private static final Pattern ERROR = Pattern.compile(
             "^(\\S+ )?SEVERE\\b|Exception in thread \"|UncaughtExceptionHandler in thread|[Uu]ncaught exception");
     private static final String ROLLBACK = "data directory was rolled back";
-    private static final Pattern POSSIBLE_LOSS = Pattern.compile("(?i)possible (data )?loss");
+    private static final String POSSIBLE_LOSS = "possible loss of acknowledged data";
 
     /** Further lines of a node in one period are only counted. */
     private static final int QUOTES_MAX = 5;
@@ -94,7 +94,7 @@ final class NodeLogs {
         List<String> others = new ArrayList<>();
         for (String line : lines) {
             boolean isError = ERROR.matcher(line).find();
-            boolean isLoss = POSSIBLE_LOSS.matcher(line).find();
+            boolean isLoss = line.contains(POSSIBLE_LOSS);
             boolean isFalseAlarm = !period.hasRollback() && (isLoss || line.contains(ROLLBACK));
             errors += isError ? 1 : 0;
             if (isFalseAlarm || (isError && period.isRoutine())) {

@@ -44,7 +44,7 @@ class NodeLogsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {ROLLBACK, "12:00 SEVERE  io.mq: Possible loss of messages"})
+    @ValueSource(strings = {ROLLBACK, "12:00 SEVERE  io.mq: possible loss of acknowledged data"})
     void alarmFailsARoundWithoutARollback(String line) {
         round(FaultKind.ROLLBACK, ROLLBACK + "\n" + line);
         round(FaultKind.KILL, line);

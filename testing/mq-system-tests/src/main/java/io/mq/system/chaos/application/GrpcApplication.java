@@ -23,11 +23,12 @@ final class GrpcApplication extends JavaApplication {
                 .applyTo(MqClient.forAddresses(cluster.grpcAddresses()))
                 .build();
         onClose(client::close);
-        Consumer consumer = client.consumer(ConsumerConfig.group(topic, topic).build());
+        Consumer consumer =
+                open(() -> client.consumer(ConsumerConfig.group(topic, topic).build()));
         repeat(
                 "consumer",
                 turn -> consumer.poll(Duration.ofSeconds(1)).forEach(message -> onMessage(message.payloadText())));
-        Producer producer = client.producer(topic);
+        Producer producer = open(() -> client.producer(topic));
         keepSending(number -> producer.send(Message.of(Integer.toString(number)).toPartition(number % partitions))
                 .get());
     }

@@ -1,10 +1,12 @@
 package io.mq.system.chaos.application;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.mq.client.MqException;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.Workload;
 import io.mq.testkit.cluster.Cluster;
+import jakarta.jms.JMSRuntimeException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 
 /** An application in this JVM. It sends one message at a time, and goes on to the next one after an error. */
 abstract class JavaApplication implements Application {
@@ -20,6 +23,7 @@ abstract class JavaApplication implements Application {
     private static final Duration REST = Duration.ofMillis(100);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+    private static final int OPEN_ATTEMPTS_MAX = 10;
 
     /** The name of both the topic and the group. */
     final String topic;
@@ -51,6 +55,20 @@ abstract class JavaApplication implements Application {
                 .build();
         try (Connection connection = new Connection(cluster.grpcAddresses().get(0), cluster.login())) {
             Workload.RETRY.call(() -> connection.blocking().createTopic(request));
+        }
+    }
+
+    /** Opens a client before the first round, when a new cluster on a busy machine may still miss its deadline. */
+    static <T> T open(Supplier<T> client) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return client.get();
+            } catch (MqException | JMSRuntimeException e) {
+                if (attempt == OPEN_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                Uninterruptibles.sleepUninterruptibly(REST);
+            }
         }
     }
 

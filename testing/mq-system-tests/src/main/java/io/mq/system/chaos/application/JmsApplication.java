@@ -28,7 +28,7 @@ final class JmsApplication extends JavaApplication {
         });
         JMSContext receiving = connect(factory, "consumer");
         Queue queue = receiving.createQueue(topic);
-        receiving.createConsumer(queue).setMessageListener(message -> {
+        open(() -> receiving.createConsumer(queue)).setMessageListener(message -> {
             try {
                 onMessage(message.getBody(String.class));
             } catch (JMSException e) {
@@ -40,7 +40,7 @@ final class JmsApplication extends JavaApplication {
     }
 
     private JMSContext connect(MqConnectionFactory factory, String side) {
-        JMSContext context = factory.createContext();
+        JMSContext context = open(factory::createContext);
         onClose(context::close);
         context.setExceptionListener(error -> onError(side + "'s exception listener", error));
         return context;
