@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.thread.ClusterThreads;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -26,6 +28,10 @@ final class LeadershipHandover {
 
     /** Long enough for clients and forwarding nodes to learn the new leaders, and to move their streams. */
     private static final Duration REDIRECT_TIME = Duration.ofMillis(500);
+
+    /** Ratis may block, which must not stop the timer thread that enforces the timeout. */
+    private static final Executor RETRIES =
+            task -> ClusterThreads.named("mq-handover").newThread(task).start();
 
     private final List<ShardComponents> shardComponents;
     private final Peers peers;
@@ -79,7 +85,7 @@ final class LeadershipHandover {
                 .map(next -> transferTo(components, next))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .exceptionallyCompose(failure -> eligible.isPresent() && System.nanoTime() - deadlineNanos < 0
-                        ? after(RETRY_DELAY).thenComposeAsync(waited -> transfer(components, deadlineNanos))
+                        ? after(RETRY_DELAY).thenComposeAsync(waited -> transfer(components, deadlineNanos), RETRIES)
                         : CompletableFuture.failedFuture(failure));
     }
 
